@@ -361,6 +361,13 @@ bench-days:
     cargo build --release
     python3 scenarios/benches/days.py target/release/stormglass
 
+# Counts the kept failures that survive harmless edits, and times their passes. The groups are small-raft, raft, programs, others and partial.
+[group('measure')]
+bench-kept +groups:
+    .ci/tools packages
+    cargo build
+    STORMGLASS_PACKAGES={{quote(packages)}} python3 -B scenarios/benches/kept/measure.py target/debug/stormglass target/bench-kept {{groups}}
+
 # Runs etcd, and Redis with Sentinel, in the simulation and for real on loopback, and compares time and memory.
 [group('measure')]
 bench-programs:

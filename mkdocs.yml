@@ -71,6 +71,7 @@ nav:
       - alerts.md
   - For everyone:
       - debugging.md
+      - kept.md
       - inside.md
       - page.md
       - faults.md
@@ -85,6 +86,8 @@ nav:
       - reference/commands.md
       - reference/scenarios.md
       - reference/faults.md
+      - reference/points.md
+      - reference/kept.md
       - reference/workloads.md
       - reference/exits.md
       - reference/system-calls.md
@@ -100,4 +103,5 @@ nav:
       - decisions/compatibility.md
       - decisions/determinism.md
       - decisions/plans.md
+      - decisions/kept.md
       - decisions/programs.md

@@ -129,7 +129,7 @@ class OfScenario:
     def seed_seconds(self, folder: Path) -> float:
         seeds = 4 if self.fix else 50
         (folder / "fixed.toml").write_text(
-            f'name = "fixed"\nextends = "{self.scenario}"\nexpect = "ok"\nwithout = {[] if self.fix else ["bug"]}\n'
+            f'name = "fixed"\nabout = "It passes."\nextends = "{self.scenario}"\nexpect = "ok"\nwithout = {[] if self.fix else ["bug"]}\n'
         )
         named = [self.storm] if self.storm else ["fixed.toml", *(f"--set={value}" for value in assignments(self.fix))]
         output = run([self.command, "run", *named, f"--seeds=1..={seeds}", "--no-shrink", "--jobs=1"], folder)

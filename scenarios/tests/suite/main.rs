@@ -39,6 +39,7 @@ mod inputs;
 #[cfg(all(target_os = "linux", target_arch = "x86_64"))]
 mod inside;
 mod installed;
+mod keeping;
 #[cfg(all(target_os = "linux", target_arch = "x86_64"))]
 mod kept_failures;
 #[cfg(all(target_os = "linux", target_arch = "x86_64"))]

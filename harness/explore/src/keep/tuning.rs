@@ -66,7 +66,7 @@ pub(super) struct Sample {
 
 impl Tuner<'_> {
     fn run(&mut self, forms: &[&Form]) -> Vec<Sample> {
-        let variant = |run: u64| Variant { number: u64::MAX - run, boot: u64::MAX - run % BOOTS };
+        let variant = |run: u64| Variant { number: u64::from(u32::MAX) + run, boot: u64::MAX - run % BOOTS };
         let batch = Vec::from_iter(forms.iter().copied().zip((self.runs..).map(variant)));
         self.runs += batch.len() as u64;
         let outcomes = self.runner.run_all(&batch).into_iter().zip(batch);

@@ -92,3 +92,63 @@ fn a_crash_after_an_unsynced_write_loses_it() {
     let seen = run(&Probe { durable: true, ..Probe::default() }, plan);
     assert_eq!((seen.run.downs[0].from, seen.effect(0).bytes), (ms(110), RECORD as u64));
 }
+
+/// Three nodes, of which n2 leads. c0 asks n3 at 500 ms, and c1 asks n1 at 510 ms. Each fault waits from 100 ms on, and lasts for 200 ms.
+/// `wait` is the trigger of the second operation.
+fn at_points(names: &str, faults: &[(&str, &str)], wait: Option<&str>) -> crate::common::Observed {
+    fn read<T: serde::de::DeserializeOwned>(text: &str) -> T {
+        toml::from_str(text).unwrap()
+    }
+    let planned = faults.iter().map(|(_, fault)| (100, 300, read(fault)));
+    let mut plan = with_operations(2, &[(500, 0, 3), (510, 1, 1)], plan(3, planned)).open().unwrap();
+    for (fault, (after, _)) in plan.faults.iter_mut().zip(faults) {
+        fault.after = Some(read(after));
+    }
+    plan.names = read(names);
+    plan.waits.extend(wait.map(|trigger| (1, read(trigger))));
+    assert_eq!(plan.problems(), []);
+    let probe = Probe { leader: Some(NodeId(2)), ..Probe::default() };
+    let seen = run(&probe, plan.clone().into());
+    assert_eq!(run_traced(&probe, plan.into(), Tracing::On).run.digest, seen.run.digest);
+    seen
+}
+
+const ACKNOWLEDGED: &str = "step = { kind = 'acknowledged', id = 0, by = 'old' }";
+
+#[test]
+fn an_acknowledgement_is_the_moment_at_which_the_answer_is_sent() {
+    let sent = at_points("", &[("answer.operation = 0", "crash.target = 'n3'")], None).run.downs[0].from;
+    for after in [ACKNOWLEDGED, "event = { kind = 'acknowledged', by = 'old' }"] {
+        let run = at_points("", &[(after, "crash.target = '@old'")], None).run;
+        assert_eq!((run.downs[0].node, run.downs[0].from), (NodeId(3), sent));
+        assert!(run.history.operations()[0].outcome.ok().is_some());
+    }
+}
+
+#[test]
+fn a_name_means_the_same_node_in_later_steps() {
+    let faults = [
+        (ACKNOWLEDGED, "crash.target = '@old'"),
+        ("step = { kind = 'invoked', id = 0 }", "crash.target = 'n1'"),
+        // n1 restarts first.
+        ("event = { kind = 'restart', by = 'old' }", "isolate.target = ['@old', '@boss']"),
+        ("step = { kind = 'fault-ends', id = 2, delay = '5ms' }", "pause.target = '@other'"),
+    ];
+    let begun = at_points("boss.role = 'leader'\nother = {}", &faults, None).run.injected_faults;
+    let hit: Vec<_> = begun.iter().map(|it| (it.fault, &it.on[..])).collect();
+    assert_eq!(hit, [(1, &[0][..]), (0, &[2]), (2, &[1, 2]), (3, &[0])]);
+    let after = |millis| begun[1].at + Duration::from_millis(millis);
+    assert_eq!([begun[0].at, begun[2].at, begun[3].at], [ms(500), after(200), after(405)]);
+}
+
+#[test]
+fn an_operation_waits_for_its_point() {
+    let invoked = |wait| {
+        let run = at_points("", &[("step = { kind = 'invoked', id = 0 }", "crash.target = 'n2'")], Some(wait)).run;
+        run.history.operations().get(1).map(|it| it.invoked.at)
+    };
+    assert_eq!(invoked("event = { kind = 'role-change', name = 'leader', since = 0, delay = '1ms' }"), Some(ms(701)));
+    assert_eq!(invoked("step = { kind = 'fault-begins', id = 0, delay = '50ms' }"), Some(ms(550)));
+    assert_eq!(invoked("step = { kind = 'fault-begins', id = 0 }"), Some(ms(510)));
+    assert_eq!(invoked("event = { kind = 'role-change', name = 'candidate' }"), None);
+}
