@@ -10,7 +10,10 @@ fn story(name: &str) -> String {
     let input = read(concat!(env!("CARGO_MANIFEST_DIR"), "/../snapshots/inputs/premise"), name);
     fs::write(folder.path().join(name), input).unwrap();
     let report = run(&folder, &format!("run {name}"), 1);
-    let replay = report.lines().rfind(|line| line.starts_with(" replay ")).expect(&report);
+    let replay = report
+        .lines()
+        .find(|line| line.starts_with(" replay ") && line.contains("target/stormglass/"))
+        .expect(&report);
     let plan = replay.rsplit(' ').next().unwrap();
     let fixed = read(&folder, plan).replace("FIXED = False", "FIXED = True");
     fs::write(folder.path().join("fixed.toml"), fixed).unwrap();
