@@ -42,8 +42,8 @@ pub struct Behaviours {
     /// Hosts have fewer system calls and fewer files in `/proc` and `/sys`, and Python saves compiled modules. All readings of the clock
     /// take the same time, and `pause` takes none. Calls become slower while a host is busy, and a thread that polls does not rest.
     pub linux_is_simpler: bool,
-    /// A new deployment makes its first backups before its regions have any data.
-    pub first_backups_are_empty: bool,
+    /// At their first start, regions of the shipped store serve and make backups without checking whether they have lost their disks.
+    pub new_regions_start_at_once: bool,
     /// An event that a system in Rust emits counts as an effect, so it changes later delays and draws. A new role is noticed only at an event.
     pub emits_change_runs: bool,
     /// The crash of a process aborts the syncs that its operating system has begun.
@@ -75,7 +75,7 @@ impl Behaviours {
             maps_are_not_merged: format < 3,
             clients_start_late: format < 3,
             linux_is_simpler: format < 3,
-            first_backups_are_empty: format < 3,
+            new_regions_start_at_once: format < 3,
             emits_change_runs: format < 4,
             kill_aborts_syncs: format < 4,
             faults_hit_logs: format < 4,

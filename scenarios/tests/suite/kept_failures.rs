@@ -52,6 +52,14 @@ fn quick_plans_still_show_their_failures() {
     }
 }
 
+/// The order of etcd's threads decides whether it answers before the sync, and each call of its runtime changes that order.
+#[test]
+#[ignore = "downloads etcd: just servers-test"]
+fn quick_plan_of_format_2_still_loses_a_write_of_etcd() {
+    let story = story("../releases/d007551/server-plans/etcd.known-lost-write-16");
+    assert_in_order(&story, &[&["fault crash"], &["4.270s", "ok read 0 → 1"]]);
+}
+
 #[test]
 #[ignore = "downloads the servers: just server-plans"]
 fn every_plan_still_shows_its_failure() {

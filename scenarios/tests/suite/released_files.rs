@@ -73,7 +73,7 @@ fn plans(folder: &str) -> Vec<PathBuf> {
 #[test]
 fn no_released_file_is_missing() {
     for (release, scenarios, plans) in
-        [("32b6899", 108, 14), ("120c6c1", 424, 14), ("d007551", 46, 10), ("654261e6", 12, 7)]
+        [("32b6899", 108, 14), ("120c6c1", 424, 14), ("d007551", 46, 11), ("654261e6", 12, 7)]
     {
         let release = root().join(release);
         assert_eq!(Library::in_folder(release.join("scenarios")).names().unwrap().len(), scenarios);

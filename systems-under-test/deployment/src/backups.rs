@@ -27,6 +27,8 @@ pub(crate) struct Backups {
     /// The backup whose data a drill is loading.
     loading: Option<Restored>,
     source: Option<Source>,
+    /// Whether it also copies an empty region. A node that has lost its disk has restarted, and never does.
+    copies_empty: bool,
 }
 
 /// The backups of a leader in one term.
@@ -68,6 +70,7 @@ impl Source {
 
 impl Backups {
     pub(crate) fn start(&mut self, me: NodeId, layout: &Layout, cx: &mut Cx<'_>) {
+        self.copies_empty = cx.behaviours().new_regions_start_at_once && cx.elapsed() == Time::ZERO;
         if layout.stacks.iter().any(|stack| stack.archive == me) {
             let store = Setup { settings: StoreSettings::default(), bug: layout.system.object_store_bug };
             self.objects.insert(ObjectStore::new(store)).on_start(cx);
@@ -100,7 +103,7 @@ impl Backups {
         };
         self.source.take_if(|source| source.term != term.0);
         // A region that has lost its disks must not replace its backups with an empty one.
-        if self.source.is_none() && state.position() <= 1 && !store.is_serving() {
+        if self.source.is_none() && state.position() <= 1 && !store.is_serving() && !self.copies_empty {
             return;
         }
         let start = |epoch, since, cx: &mut Cx<'_>| Source {

@@ -35,6 +35,7 @@ mod paths;
 mod proc;
 pub mod net;
 mod clock;
+mod simpler;
 mod requirements;
 
 #[doc(hidden)]

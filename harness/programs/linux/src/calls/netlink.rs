@@ -70,6 +70,9 @@ pub(super) fn answer(call: &mut Call<'_>, socket: SocketId, request: &[u8]) -> R
     } else if status != [0; 4] || flags & libc::NLM_F_ACK != 0 {
         answers.push(encode(&(libc::NLMSG_ERROR as u16, [&status[..], header].concat()), libc::NLM_F_CAPPED));
     }
+    if call.os.config.host.behaviours.linux_is_simpler {
+        answers = vec![answers.concat()];
+    }
     for answer in answers.iter().filter(|answer| !answer.is_empty()) {
         call.os.files.unix.send(socket, Some(socket), answer, (&[], [0; 3]))?;
     }
@@ -83,7 +86,7 @@ fn dump(call: &Call<'_>, kind: u16, family: i32) -> Result<Vec<Message>, Errno> 
         RTM_GETLINK => Interface::ALL.map(|interface| link(call, interface)).into(),
         RTM_GETADDR => own.map(|own| (RTM_NEWADDR, describe(own))).collect(),
         // The hosts are neighbours, so no route has a gateway.
-        RTM_GETROUTE if family == AF_INET6 => Vec::new(),
+        RTM_GETROUTE if family == AF_INET6 || call.os.config.host.behaviours.linux_is_simpler => Vec::new(),
         RTM_GETROUTE => {
             let own = call.os.config.address;
             let subnet = (Ipv4Addr::new(own.octets()[0], 0, 0, 0), 8);

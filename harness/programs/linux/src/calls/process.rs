@@ -85,6 +85,9 @@ pub(super) fn sys_pidfd_open(call: &mut Call<'_>, [pid, flags, ..]: Arguments) -
 }
 
 pub(super) fn sys_prctl(call: &mut Call<'_>, [option, argument, ..]: Arguments) -> Outcome {
+    if call.os.config.host.behaviours.linux_is_simpler && option as i32 == libc::PR_CAPBSET_READ {
+        return Err(Errno::EINVAL.into());
+    }
     control(call, option as i32, argument)
 }
 

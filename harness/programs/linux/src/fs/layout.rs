@@ -194,6 +194,13 @@ impl FileSystem {
         if !config.host.behaviours.logs_only_output {
             files.push(("/dev/log".to_owned(), Kind::Socket, 0o666));
         }
+        if config.host.behaviours.linux_is_simpler {
+            files.retain(|(path, ..)| crate::simpler::keeps_file(path));
+            files.extend(
+                crate::simpler::SETTINGS
+                    .map(|(path, content)| (path.to_owned(), text(content.into()), 0o644)),
+            );
+        }
         for (path, kind, permissions) in files {
             if config.host.image.is_some() && OF_IMAGES.contains(&&path[..]) {
                 continue;

@@ -25,7 +25,7 @@ use super::{assertions, files_read, prepared, triggers};
 use crate::system::output::evidence::{Evidence, Log};
 use crate::system::output::text::printable;
 use crate::system::settings::command_line::CommandLine;
-use crate::system::settings::launch::Launch;
+use crate::system::settings::launch::{Launch, NO_BYTECODE};
 use crate::system::software::lookup::PROJECT;
 
 /// What the node or client must know of its processes.
@@ -100,7 +100,11 @@ pub(crate) struct Input<'i, 'h> {
 
 impl Input<'_, '_> {
     pub(crate) fn spawn(&mut self, line: &CommandLine) -> Result<Job, String> {
-        let spawned = self.machine.spawn(&self.launch.command_for(line, self.member), self.host);
+        let mut command = self.launch.command_for(line, self.member);
+        if self.behaviours.linux_is_simpler && !self.launch.sets_no_bytecode {
+            command.environment.retain(|(name, _)| name != NO_BYTECODE);
+        }
+        let spawned = self.machine.spawn(&command, self.host);
         spawned
             .map_err(|failure| format!("`{}` cannot start: {}", line.name, with_cure(&failure, self.launch)))
     }

@@ -45,6 +45,8 @@ pub(crate) struct Launch {
     pub(crate) user: User,
     pub(crate) syncs_names: bool,
     pub(crate) is_ext4: bool,
+    /// Whether the scenario itself sets [`NO_BYTECODE`].
+    pub(crate) sets_no_bytecode: bool,
     pub(crate) logs: Vec<(String, Template)>,
     pub(crate) limits: stormglass_linux::Limits,
 }
@@ -109,6 +111,7 @@ impl Launch {
             user,
             syncs_names: false,
             is_ext4: false,
+            sets_no_bytecode: written.env.contains_key(NO_BYTECODE),
             logs: Vec::new(),
             limits: limits(written.limits),
         };
@@ -262,9 +265,12 @@ fn templates(words: &[String], scope: &Scope<'_>, path: &str) -> Result<Vec<Temp
         .collect()
 }
 
+/// The variable that keeps Python from saving compiled modules.
+pub(crate) const NO_BYTECODE: &str = "PYTHONDONTWRITEBYTECODE";
+
 fn usual_environment() -> BTreeMap<String, String> {
     // A compiled module that a power loss has torn would keep Python from starting.
-    [("HOME", HOME), ("TZ", "UTC"), ("PYTHONDONTWRITEBYTECODE", "1")]
+    [("HOME", HOME), ("TZ", "UTC"), (NO_BYTECODE, "1")]
         .map(|(name, value)| (name.into(), value.into()))
         .into()
 }
