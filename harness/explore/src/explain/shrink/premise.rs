@@ -39,10 +39,11 @@ struct Timetable {
 }
 
 impl Premise {
-    /// A planted bug needs no premise, because its correct version must pass each candidate.
+    /// A planted bug needs no premise, because its plan is not meant to pass after a fix.
     pub(crate) fn of(trial: &Trial, check: &str, finding: &Finding, failed: Option<Time>) -> Premise {
         let plan = &trial.plan;
-        if plan.bug.is_some() || !trial.is_assertion(check) {
+        let is_planted = plan.bug.is_some() || plan.changes.versions.values().any(|it| it.bug.is_some());
+        if is_planted || !trial.is_assertion(check) {
             return NONE;
         }
         let faults = plan.faults.iter().filter(|it| it.timed().is_some()).flat_map(|it| [it.at, it.until]);
