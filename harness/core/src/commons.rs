@@ -22,6 +22,8 @@ pub struct Commons {
     pub spared: Vec<NodeId>,
     /// What the host has done in this step that the engine cannot see in its effects.
     pub noticed: Vec<Noticed>,
+    /// Whether a step of the plan waits for the answer that a client receives now. The client must then not hold up its rest.
+    pub awaits_answer: bool,
 }
 
 /// Something that a program has done.

@@ -69,7 +69,12 @@ fn it_fails_after_an_edit_and_passes_with_evidence_after_the_fix() {
     let folder = kept_raft();
     shows(&folder, &format!("replay {KEPT}"), 1, &["this is the recorded digest"]);
     edit(&folder, SCENARIO, "150ms", "250ms");
-    let report = shows(&folder, "run --kept", 1, &["exact plan of this kept failure passes", "in election-timeout-min"]);
+    let report = shows(
+        &folder,
+        "run --kept",
+        1,
+        &["exact plan of this kept failure passes", "in election-timeout-min"],
+    );
     assert_eq!(run(&folder, "run --kept", 1), report);
     let plan = report.lines().find(|line| line.starts_with(" replay ")).unwrap().rsplit(' ').next().unwrap();
     shows(&folder, &format!("replay {plan}"), 1, &["linearizable"]);
@@ -150,11 +155,16 @@ fn an_interrupted_keep_leaves_the_file() {
     edit(&folder, KEPT, BUG, "");
     let text = read(&folder, KEPT);
     let mut command = Command::new(env!("CARGO_BIN_EXE_stormglass"));
-    command.args(["keep", "--renew", "--effort", "100000", "--jobs", "1"]).current_dir(&folder).env("CARGO_PKG_NAME", "other");
+    command
+        .args(["keep", "--renew", "--effort", "100000", "--jobs", "1"])
+        .current_dir(&folder)
+        .env("CARGO_PKG_NAME", "other");
     let mut child = command.stdout(Stdio::null()).stderr(Stdio::piped()).spawn().unwrap();
     let mut lines = BufReader::new(child.stderr.take().unwrap()).lines();
     assert!(lines.any(|line| line.unwrap().contains("measuring")));
-    assert!(Command::new("sh").args(["-c", &format!("kill -INT {}", child.id())]).status().unwrap().success());
+    assert!(
+        Command::new("sh").args(["-c", &format!("kill -INT {}", child.id())]).status().unwrap().success()
+    );
     assert!(!child.wait().unwrap().success());
     assert_eq!(read(&folder, KEPT), text);
 }

@@ -7,7 +7,7 @@ use super::situation::{Fact, Facts};
 /// A pass shows nothing if the runs would miss the bug more often than this.
 const DOUBT: f64 = 0.2;
 /// The chance of a miss at which a costly system has enough runs, and the most runs that it gets.
-const COSTLY_MISS: f64 = 0.005;
+const COSTLY_MISS: f64 = 0.01;
 const COSTLY_RUNS: u32 = 32;
 /// Other systems get runs until this many failures are expected, or until they cost this many seeds. An edit or a partial fix can make a
 /// failure rarer, so the second pair asks for far more than a miss requires.
@@ -52,9 +52,9 @@ impl Measured {
         f64::from(self.failed.unwrap_or(0)) / (f64::from(among) + 1.0)
     }
 
-    /// The chance that all of `runs` such runs pass.
+    /// The chance that `runs` further runs all pass. Each pass lowers the estimate of the rate, so a rate from few failures promises less.
     fn miss(&self, among: u32, runs: u32) -> f64 {
-        (0..runs).map(|_| 1.0 - self.rate(among)).product()
+        (0..runs).map(|passed| 1.0 - self.rate(among + passed)).product()
     }
 }
 

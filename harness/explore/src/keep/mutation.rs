@@ -98,6 +98,31 @@ impl<'m> Mutator<'m> {
         form
     }
 
+    /// A short storm with only a few of the faults of this one, each of them often. A large failure may have a simple cause.
+    pub(super) fn distilled(&self, form: &Form, draws: &mut Draws) -> Form {
+        let (mut short, start) = (form.clone(), self.ground.start());
+        let Some(timeline) = form.timeline.filter(|_| form.workload.is_some() && form.faults.is_empty())
+        else {
+            return short;
+        };
+        let (first, span) =
+            (timeline.warm_up.max(start), scaled(self.ground.span(), draws.between(500, 1500)).rough());
+        draws.shuffle(&mut short.repeated);
+        short.repeated.truncate(draws.between(1, 4) as usize);
+        for it in &mut short.repeated {
+            if let Some(other) = self.lent(it.inject.kind(), draws).filter(|_| draws.below(2) == 0) {
+                (it.lasts, it.after, it.inject) =
+                    (other.until.since(other.at).rough(), other.after, other.inject);
+            }
+            it.lasts = it.lasts.min(span);
+            (it.at, it.every, it.random) = (first, (span / draws.between(2, 24)).rough().max(it.lasts), true);
+        }
+        match shorten(&mut short, first + span) {
+            Some(()) if self.is_usual(&short) => short,
+            _ => form.clone(),
+        }
+    }
+
     fn change(&self, form: &mut Form, draws: &mut Draws) -> Option<()> {
         let (timeline, factor) = (form.timeline?, *draws.pick(&FACTORS)?);
         let (start, is_storm) =
@@ -107,7 +132,11 @@ impl<'m> Mutator<'m> {
             seed.topology == self.ground.plan().topology && seed.network.links.is_empty()
         };
         let seed = draws.pick(&self.seeds).filter(is_like);
-        match draws.below(16) {
+        match draws.below(19) {
+            16 if count > 3 => form.repeated.retain(|_| draws.below(2) == 0),
+            17 if form.workload.is_some() && form.faults.is_empty() => {
+                shorten(form, start + (span / 2).rough())?
+            }
             0 => form.network = Some(seed?.network.clone()),
             1 => form.disk = Some(seed?.disk.clone()),
             2 if form.workload.is_some() && !self.ground.is_costly() => {
@@ -138,15 +167,25 @@ impl<'m> Mutator<'m> {
             }
             _ => self.change_fault(form, draws.below(count.max(1) as u64) as usize, factor, draws)?,
         }
+        self.is_usual(form).then_some(())
+    }
+
+    /// Whether no kind of fault is more frequent than in a seed, or than in the first storms.
+    fn is_usual(&self, form: &Form) -> bool {
         let rounds = |it: &Repeated| {
             form.timeline
                 .map_or(0, |all| all.chaos.max(it.at).since(it.at).as_nanos() / it.every.as_nanos().max(1))
         };
         let is_usual = |kind: OpenKind| {
-            let most = self.kinds.get(&kind).map_or(0, |it| it.count).max(4 * count as u64).min(REPETITIONS);
+            let most = self
+                .kinds
+                .get(&kind)
+                .map_or(0, |it| it.count)
+                .max(4 * self.ground.plan().faults.len() as u64)
+                .min(REPETITIONS);
             form.repeated.iter().filter(|it| it.inject.kind() == kind).map(rounds).sum::<u64>() <= most
         };
-        form.repeated.iter().all(|it| is_usual(it.inject.kind())).then_some(())
+        form.repeated.iter().all(|it| is_usual(it.inject.kind()))
     }
 
     /// `index` counts the repeated faults first.
@@ -171,7 +210,12 @@ impl<'m> Mutator<'m> {
         };
         match choice {
             0 => drop(form.repeated.remove(index)),
-            1 | 2 => {
+            // The same fault all the time, or at least half of it.
+            2 => {
+                it.every = scaled(it.lasts, draws.between(1000, 2500)).rough().max(it.lasts);
+                it.at = it.at.min(form.timeline?.warm_up.max(start));
+            }
+            1 => {
                 it.every = scaled(it.every, factor.max(250)).rough().min(heal.since(Time::ZERO));
                 (it.lasts, it.random) = (it.lasts.min(it.every), true);
             }
@@ -209,4 +253,13 @@ impl<'m> Mutator<'m> {
     fn lent(&self, kind: OpenKind, draws: &mut Draws) -> Option<OpenPlannedFault> {
         draws.pick(&self.kinds.get(&kind)?.faults).filter(|it| !is_bounded(&it.inject)).cloned()
     }
+}
+
+/// Ends the chaos phase of a storm earlier. Its later phases keep their lengths.
+fn shorten(form: &mut Form, chaos: Time) -> Option<()> {
+    let old = form.timeline.filter(|it| it.warm_up < chaos && chaos < it.chaos)?.chaos;
+    form.repeated.retain(|it| it.at < chaos);
+    form.retime(&|at| if at < old { at.min(chaos) } else { chaos + at.since(old) });
+    form.slack = form.slack.min((chaos.since(Time::ZERO) / 8).rough());
+    Some(())
 }

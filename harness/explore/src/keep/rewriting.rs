@@ -15,6 +15,8 @@ use super::runner::Outcome;
 
 /// A fault that began at most this long after a point of an operation, or after a change of its node's role, waits for that point.
 const SOON: Duration = Duration::from_millis(50);
+/// More operations than this are a workload rather than steps, so they keep their times.
+const OPERATIONS: usize = 16;
 /// The last read is repeated this much later, because the first one after a fault often meets a broken connection or an election.
 const RETRIES: [Duration; 3] =
     [Duration::from_millis(150), Duration::from_secs(1), Duration::from_millis(2500)];
@@ -60,7 +62,9 @@ impl Rewriter<'_> {
                         .for_each(|index| self.fault(index, place));
                 }
                 Point::Step(Stage::Invoked, id)
-                    if reached.at < plan.timeline.chaos && !self.ground.needs_time() =>
+                    if reached.at < plan.timeline.chaos
+                        && !self.ground.needs_time()
+                        && plan.operations.len() <= OPERATIONS =>
                 {
                     plan.operations
                         .iter()
@@ -76,6 +80,14 @@ impl Rewriter<'_> {
         }
         let mut form = self.ground.with_slack(self.form);
         if self.ground.is_costly() && !self.ground.needs_time() {
+            // After another start, the servers may be ready later.
+            let (start, ready) = (
+                self.ground.start(),
+                self.ground.scenario().map_or(Time::ZERO, |it| it.phases.timeline().warm_up),
+            );
+            if start < ready && form.faults.is_empty() {
+                form.insert(start, ready.since(start).rough());
+            }
             repeat_last_read(&mut form);
         }
         form

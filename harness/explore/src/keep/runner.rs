@@ -126,10 +126,24 @@ fn run(ground: &Ground, trial: &Trial, copies: &mut Copies) -> Outcome {
     let counts = |name: &str| name == check || [PANIC, HANG].contains(&name) && !ground.has_premise();
     match run.judged {
         Ok(JudgedRun { run, verdicts, .. }) => {
-            let violated = verdicts.iter().filter(|it| it.violation().is_some() && counts(it.check()));
-            outcome.symptom =
-                violated.min_by_key(|it| it.check() != check).map(|it| Symptom::of(it, &run.figures));
-            let is_open = |it: &Verdict| [check, PANIC, HANG, "limits"].contains(&it.check());
+            // An assertion at the end of a run may expect a system that has had its time to settle.
+            let is_cut_off = plan.timeline.heal == plan.timeline.end
+                && ground.scenario().is_some_and(|it| !it.phases.settle.is_zero());
+            let is_unfair = |it: &Violation| {
+                it.at >= Some(plan.timeline.end)
+                    && is_cut_off
+                    && plan.seed != ground.plan().seed
+                    && trial.is_assertion(check)
+            };
+            let violated = verdicts
+                .iter()
+                .filter(|it| it.violation().is_some_and(|it| counts(&it.check) && !is_unfair(it)));
+            let violated = violated.min_by_key(|it| it.check() != check);
+            outcome.symptom = violated.map(|it| Symptom::of(it, &run.figures));
+            outcome.ended = outcome.ended.max(violated.and_then(|it| it.violation()?.at).unwrap_or_default());
+            let is_open = |it: &Verdict| {
+                [check, PANIC, HANG, "limits"].contains(&it.check()) && !it.violation().is_some_and(is_unfair)
+            };
             outcome.facts.extend((!verdicts.iter().any(is_open)).then_some(Fact::Decided));
             let has_judged = run.figures.iter().any(|it| {
                 matches!(it.key(), Key::Cases { check: own, counted: Counted::Judged, .. } if own == check)

@@ -23,7 +23,9 @@ pub(super) fn forms(ground: &Ground, run: &Outcome) -> Vec<Form> {
         forms.extend([false, true].map(|random| storm(ground, run, random)));
         forms.retain(|form| ground.unvaried(form).is_ok());
     }
-    if let Some(scenario) = ground.scenario().filter(|_| forms.is_empty() || !ground.is_costly()) {
+    if let Some(scenario) =
+        ground.scenario().filter(|_| forms.is_empty() || !ground.is_costly() || ground.has_premise())
+    {
         let drawn = ground.plan().faults.iter().filter(|it| it.timed().is_none());
         let needed = OpenKind::ALL
             .iter()
@@ -54,9 +56,7 @@ fn storm(ground: &Ground, run: &Outcome, random: bool) -> Form {
     // A failure that showed while the faults lasted needs no later phases.
     let Timeline { chaos, settle, end, .. } = plan.timeline;
     let own = [plan.timeline.heal.since(chaos), settle.since(plan.timeline.heal), end.since(settle)];
-    let written = phases.filter(|_| {
-        run.ended >= plan.timeline.heal || ground.needs_time() || ground.exact.is_assertion(&ground.check)
-    });
+    let written = phases.filter(|_| run.ended >= plan.timeline.heal || ground.needs_time());
     let [idle, settle, finish] =
         written.map_or(own, |it| [own[0], it.settle.max(own[1]), it.finish.max(own[2])]);
     let (chaos, heal) = (heal, heal + idle);

@@ -108,7 +108,9 @@ impl Tuner<'_> {
             let (leader, hope) = (best(&pool, -0.5), best(&pool, 1.0));
             let is_lost = pool[leader].failed == 0 || pool[leader].form.seeds_with.is_some();
             let mut choose = |place: u64| {
-                if place < BATCH / 2 && (!is_costly || place == 0 || pool[hope].runs == 0) {
+                if place < if is_lost { BATCH / 4 } else { BATCH / 2 }
+                    && (!is_costly || place == 0 || pool[hope].runs == 0)
+                {
                     return (hope, None);
                 }
                 let parent = if is_lost {
@@ -118,12 +120,14 @@ impl Tuner<'_> {
                 } else {
                     leader
                 };
-                let changes = 1 + draws.below(if is_lost { 8 } else { 3 });
-                (
-                    parent,
-                    Some(mutator.mutated(&pool[parent].form, changes, draws))
-                        .filter(|it| *it != pool[parent].form),
-                )
+                let form = &pool[parent].form;
+                let changed = match draws.below(if is_lost { 2 } else { 5 }) {
+                    0 if !is_costly => {
+                        mutator.mutated(&mutator.distilled(form, draws), draws.below(3), draws)
+                    }
+                    _ => mutator.mutated(form, 1 + draws.below(if is_lost { 8 } else { 3 }), draws),
+                };
+                (parent, (changed != *form).then_some(changed))
             };
             let batch = Vec::from_iter((0..if is_costly { BOOTS } else { BATCH }).map(&mut choose));
             let samples = self.run(&Vec::from_iter(

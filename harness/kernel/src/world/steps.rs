@@ -113,6 +113,7 @@ impl<S: System> World<S> {
     fn process_client_message(&mut self, host: u32, from: Address, message: S::Message, id: CausalId) {
         if let Some(exchanges) = &mut self.exchanges {
             exchanges.received(self.plan.cluster.address_at(host as usize), id);
+            self.hosts.commons.awaits_answer = self.is_awaited(from, host);
         }
         self.ledger.set_server(from.node());
         self.step_client(host, id, |client, cx| client.on_message(from, message, cx));

@@ -144,10 +144,14 @@ fn a_name_means_the_same_node_in_later_steps() {
 #[test]
 fn an_operation_waits_for_its_point() {
     let invoked = |wait| {
-        let run = at_points("", &[("step = { kind = 'invoked', id = 0 }", "crash.target = 'n2'")], Some(wait)).run;
+        let run =
+            at_points("", &[("step = { kind = 'invoked', id = 0 }", "crash.target = 'n2'")], Some(wait)).run;
         run.history.operations().get(1).map(|it| it.invoked.at)
     };
-    assert_eq!(invoked("event = { kind = 'role-change', name = 'leader', since = 0, delay = '1ms' }"), Some(ms(701)));
+    assert_eq!(
+        invoked("event = { kind = 'role-change', name = 'leader', since = 0, delay = '1ms' }"),
+        Some(ms(701))
+    );
     assert_eq!(invoked("step = { kind = 'fault-begins', id = 0, delay = '50ms' }"), Some(ms(550)));
     assert_eq!(invoked("step = { kind = 'fault-begins', id = 0 }"), Some(ms(510)));
     assert_eq!(invoked("event = { kind = 'role-change', name = 'candidate' }"), None);

@@ -68,3 +68,10 @@ pub fn nodes_of(target: &Target) -> Option<Vec<TargetNode>> {
     let Target::Role(text) = target else { return None };
     text.strip_prefix(MARK)?.split(MARK).map(TargetNode::from_text).collect()
 }
+
+/// The nodes that a target lists by their ids beside named ones. Any other target stays as it is.
+pub(crate) fn numbered_part(target: Target) -> Target {
+    let mut nodes = nodes_of(&target).unwrap_or_default();
+    nodes.retain(|node| matches!(node, TargetNode::Numbered(_)));
+    if nodes.is_empty() { target } else { target_of(&nodes) }
+}

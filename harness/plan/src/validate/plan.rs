@@ -7,6 +7,7 @@ use stormglass_core::time::Time;
 
 use super::network_and_disk::{check_atomic_write, check_latency, check_network};
 use super::size::{too_many_clients, too_many_nodes};
+use crate::compat::named_nodes::numbered_part;
 use crate::fault::Target;
 use crate::plan::{Disks, FORMAT, Network, OpenPlan, OpenPlannedFault, Timeline};
 use crate::problem::Problem;
@@ -161,7 +162,7 @@ impl OpenPlan {
     fn check_targets(&self, path: &str, fault: &OpenPlannedFault, problems: &mut Vec<Problem>) {
         for (field, target) in fault.inject.fields() {
             let path = format!("{path}.{field}");
-            let nodes = match target {
+            let nodes = match numbered_part(target) {
                 Target::Nodes(nodes) => nodes,
                 Target::Random(count) if count as usize > self.cluster.nodes().len() => {
                     let max = self.cluster.nodes().len();

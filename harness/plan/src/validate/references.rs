@@ -2,6 +2,7 @@
 
 use stormglass_core::id::Address;
 
+use crate::compat::named_nodes::numbered_part;
 use crate::count::Count;
 use crate::fault::{OpenFault, Target};
 use crate::kind::Family;
@@ -70,6 +71,7 @@ impl OpenScenario {
 
     pub(super) fn check_targets(&self, path: &str, fault: &OpenFault, problems: &mut Vec<Problem>) {
         for (field, target) in fault.fields() {
+            let target = numbered_part(target);
             let path = format!("{path}.{}.{field}", fault.name());
             match &target {
                 Target::Nodes(nodes) if nodes.is_empty() => problems

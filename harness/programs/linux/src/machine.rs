@@ -277,6 +277,12 @@ impl Machine {
         self.os.network.receive(from, packet);
     }
 
+    /// Acts like `TCP_QUICKACK` on all connections.
+    #[doc(hidden)]
+    pub fn acknowledge_quickly(&mut self) {
+        self.os.network.acknowledge_quickly();
+    }
+
     /// The TCP ports on which programs listen.
     #[must_use]
     pub fn listening_ports(&self) -> Vec<u16> {

@@ -177,6 +177,16 @@ impl Network {
         &mut self.sockets[socket.0].edges
     }
 
+    /// Acts like `TCP_QUICKACK` on all connections.
+    #[doc(hidden)]
+    pub fn acknowledge_quickly(&mut self) {
+        for (_, endpoint) in &mut self.sockets {
+            if let State::Connected(connection) = &mut endpoint.state {
+                connection.stop_delaying();
+            }
+        }
+    }
+
     /// Ends a step, and returns the packets to send.
     pub fn take_packets(&mut self) -> Vec<(Ipv4Addr, Packet)> {
         for (_, endpoint) in &mut self.sockets {

@@ -57,16 +57,16 @@ fn a_minimized_assertion_passes_with_the_fix() {
         assert_contains(&run(&[("STORMGLASS_ARGS", &replay), ("BUG", "1")], false), &["3.000s    fault"]);
         assert_contains(&report, &["operations → 3, 1 fault,"]);
 
-run(&[("STORMGLASS_ARGS", &format!("keep {plan}")), ("BUG", "1")], true);
-assert_contains(&run(&[("BUG", "1")], false), &["The plan kept in"]);
-assert_contains(&run(&[("STORMGLASS_DENY_STALE", "1")], true), &["runs when kept; now 0 of"]);
+        run(&[("STORMGLASS_ARGS", &format!("keep {plan}")), ("BUG", "1")], true);
+        assert_contains(&run(&[("BUG", "1")], false), &["The plan kept in"]);
+        assert_contains(&run(&[("STORMGLASS_DENY_STALE", "1")], true), &["runs when kept; now 0 of"]);
 
-// A file with only a plan is stale until it is renewed.
-let kept = folder.path().join("snapshots/tests").read_dir().unwrap().next().unwrap().unwrap().path();
-std::fs::copy(folder.path().join(plan), kept.join("older.toml")).unwrap();
-assert_contains(&run(&[], true), &["STALE", "STORMGLASS_ARGS='keep --renew snapshots/tests/"]);
-run(&[("STORMGLASS_DENY_STALE", "1")], false);
-run(&[("STORMGLASS_ARGS", "keep --renew")], true);
-run(&[("STORMGLASS_DENY_STALE", "1")], true);
+        // A file with only a plan is stale until it is renewed.
+        let kept = folder.path().join("snapshots/tests").read_dir().unwrap().next().unwrap().unwrap().path();
+        std::fs::copy(folder.path().join(plan), kept.join("older.toml")).unwrap();
+        assert_contains(&run(&[], true), &["STALE", "STORMGLASS_ARGS='keep --renew snapshots/tests/"]);
+        run(&[("STORMGLASS_DENY_STALE", "1")], false);
+        run(&[("STORMGLASS_ARGS", "keep --renew")], true);
+        run(&[("STORMGLASS_DENY_STALE", "1")], true);
     }
 }

@@ -237,6 +237,11 @@ impl Connection {
         }
     }
 
+    /// The acknowledgement that waits, if any, leaves with this step.
+    pub(super) const fn stop_delaying(&mut self) {
+        self.receiver.owes_acknowledgement |= self.pacing.stop_delaying();
+    }
+
     /// Sends what the window allows.
     pub(super) fn send_new(&mut self, wire: &mut Wire) {
         self.send_written(self.sender.end.is_some(), wire);

@@ -145,7 +145,12 @@ impl BuiltIn {
                     last_failure: None,
                 });
             }
-            Stimulus::Packet(from, packet) => self.network.receive(from, packet),
+            Stimulus::Packet(from, packet) => {
+                self.network.receive(from, packet);
+                if cx.commons().awaits_answer {
+                    self.network.acknowledge_quickly();
+                }
+            }
             Stimulus::Reset(peers) => self.network.reset(&peers),
             Stimulus::Timeout => self.time_out(cx),
             Stimulus::Start | Stimulus::Wake => {}

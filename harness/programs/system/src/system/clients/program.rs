@@ -41,6 +41,7 @@ impl ClientProgram {
             complete(Outcome::Info(why.into()), cx);
             self.job = None;
         }
+        let is_awaited = cx.commons().awaits_answer;
         let events = self.host.step(member, launch, cx, |input| {
             if self.job.is_none() {
                 self.consumer.forget_messages();
@@ -57,7 +58,12 @@ impl ClientProgram {
                     );
                     (self.job, self.open, self.id) = (Some(job), Some(op), self.id + 1);
                 }
-                Stimulus::Packet(from, packet) => input.machine.receive(from, packet, input.host),
+                Stimulus::Packet(from, packet) => {
+                    input.machine.receive(from, packet, input.host);
+                    if is_awaited {
+                        input.machine.acknowledge_quickly();
+                    }
+                }
                 Stimulus::Reset(peers) => input.machine.reset(&peers),
                 Stimulus::Timeout | Stimulus::Wake => {}
             }
