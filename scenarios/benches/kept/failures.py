@@ -121,7 +121,11 @@ class OfScenario:
         return output
 
     def edited(self, folder: Path) -> list[Output]:
-        return [self.test(folder, values, False) for values in self.edits(tomllib.loads((folder / "found.toml").read_text()))]
+        edits = self.edits(tomllib.loads((folder / "found.toml").read_text()))
+        for values in [] if self.fix else edits:
+            if self.test(folder, values, True).result() == "fails":
+                print(f"{self.name}: this edit is NOT harmless, because the correct version fails with it: {values}")
+        return [self.test(folder, values, False) for values in edits]
 
     def fixed(self, folder: Path) -> Output:
         return self.test(folder, self.fix, True)

@@ -25,6 +25,11 @@ RAFT_TIMERS: list[Timer] = [
     *[("election-timeout-min", 1, 5), ("election-timeout-max", 1.1, 0)],
     *[("heartbeat-interval", 0.9, 0), ("client-attempt-timeout", 1.1, 0)],
 ]
+# The alphabetically middle bug of each of these systems.
+OTHERS = [
+    *["active-replication", "balancing", "chain-replication", "detection", "dns"],
+    *["failover", "lock", "quorum", "replication", "two-phase-commit"],
+]
 POSTGRES = 'program.primary.files."/etc/postgresql/scenario.conf"'
 # The first four are clusters. Each has its fix, and its storm.
 SERVERS: dict[str, tuple[Settings, str]] = {
@@ -56,7 +61,7 @@ def milliseconds(text: str) -> float:
     return float(number) * {"us": 0.001, "ms": 1, "s": 1000, "min": 60_000, "h": 3_600_000}[unit]
 
 
-def planted(command: str, name: str, timers: Callable[[list[str]], list[Timer]]) -> Failure:
+def planted(command: str, name: str, timers: Callable[[list[str]], list[list[Timer]]]) -> Failure:
     """`timers` chooses the edits from the names of all durations among the settings."""
 
     def edits(plan: Settings) -> list[Settings]:
@@ -64,9 +69,15 @@ def planted(command: str, name: str, timers: Callable[[list[str]], list[Timer]])
         values = {it["name"]: it["default"] for it in listed if it["type"] == "Duration" and it["default"] and "." not in it["name"]}
         spans = {key: milliseconds(plan.get("params", {}).get(key, default)) for key, default in values.items()}
         chosen = timers([key for key, span in spans.items() if span])
-        return [{f"params.{key}": f"{round((spans[key] * factor + more) * 1000)}us"} for key, factor, more in chosen]
+        return [{f"params.{key}": f"{round((spans[key] * factor + more) * 1000)}us" for key, factor, more in edit} for edit in chosen]
 
     return OfScenario(name, command, str(ROOT / f"scenarios/{name}.toml"), edits)
+
+
+def other_timers(keys: list[str]) -> list[list[Timer]]:
+    """All timers are slower, faster or a millisecond longer; or every second one changes a little."""
+    edits = [(keys, 1.25, 0), (keys, 0.8, 0), (keys, 1.0, 1), (keys[::2], 1.03, 0), (keys[1::2], 0.97, 0)]
+    return [[(key, factor, more) for key in changed] for changed, factor, more in edits]
 
 
 def later_start(plan: Settings) -> list[Settings]:
@@ -96,8 +107,14 @@ def failures(group: str, command: str, test: Callable[[], str]) -> list[Failure]
     if group == "small-raft":
         program, changes = test(), ["rename", "message", "event", "draw", "timeout"]
         return [SmallRaft(f"{bug}-{seed}", program, bug, seed, changes) for bug in SMALL_RAFT for seed in [0, 10_000]]
+    if group == "partial":
+        program = test()
+        return [SmallRaft(f"{bug}-0", program, bug, 0, ["narrow"]) for bug in SMALL_RAFT if bug != "truncates"]
+    if group == "others":
+        bugs = {system: sorted(ROOT.glob(f"scenarios/{system}/bug-*.toml")) for system in OTHERS}
+        return [planted(command, f"{system}/{files[len(files) // 2].stem}", other_timers) for system, files in bugs.items()]
     if group == "raft":
-        return [planted(command, f"raft/bug-{bug}", lambda _: RAFT_TIMERS) for bug in RAFT]
+        return [planted(command, f"raft/bug-{bug}", lambda _: [[timer] for timer in RAFT_TIMERS]) for bug in RAFT]
     return [*(store(command, bug) for bug in ["early", "timer", "in-place", "unlocked"]), *(server(command, it) for it in SERVERS)]
 
 
@@ -122,7 +139,7 @@ def main() -> None:
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("command", type=Path, help="the program `stormglass`")
     parser.add_argument("folder", type=Path, help="for the files; minimized plans in it are used again")
-    parser.add_argument("groups", nargs="+", choices=["small-raft", "raft", "programs"])
+    parser.add_argument("groups", nargs="+", choices=["small-raft", "raft", "programs", "others", "partial"])
     parser.add_argument("--only", default="", metavar="REGEX", help="of the names of failures")
     parser.add_argument("--test", help="the built test of the small Raft")
     it = parser.parse_args()

@@ -1,5 +1,6 @@
 //! The first narrow storms around a failure: its faults again and again, under the workload of its scenario.
 
+use stormglass_core::numbered::sort_by_number;
 use stormglass_core::system::Role;
 use stormglass_core::time::{Duration, Time};
 use stormglass_plan::fault::Target;
@@ -39,6 +40,10 @@ pub(super) fn forms(ground: &Ground, run: &Outcome) -> Vec<Form> {
         forms.extend(
             [needed].into_iter().chain(all).map(|kinds| Form { seeds_with: Some(kinds), ..Form::default() }),
         );
+    }
+    if ground.is_costly() && ground.has_premise() {
+        // The user has aimed the written faults, and there are too few runs to find better ones.
+        sort_by_number(&mut forms, |it| it.seeds_with.is_none().into());
     }
     forms.dedup();
     forms
