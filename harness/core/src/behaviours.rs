@@ -46,6 +46,8 @@ pub struct Behaviours {
     pub new_regions_start_at_once: bool,
     /// An event that a system in Rust emits counts as an effect, so it changes later delays and draws. A new role is noticed only at an event.
     pub emits_change_runs: bool,
+    /// An operation at the time 0 can reach its client before that has started.
+    pub invokes_before_start: bool,
     /// The crash of a process aborts the syncs that its operating system has begun.
     pub kill_aborts_syncs: bool,
     /// Faults of the disk also hit logs and files for assertions, and a power loss takes the lines of the step that it interrupts.
@@ -77,6 +79,7 @@ impl Behaviours {
             linux_is_simpler: format < 3,
             new_regions_start_at_once: format < 3,
             emits_change_runs: format < 4,
+            invokes_before_start: format < 4,
             kill_aborts_syncs: format < 4,
             faults_hit_logs: format < 4,
         }

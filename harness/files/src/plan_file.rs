@@ -3,6 +3,9 @@
 //! Each fault and each operation is on its own line. The operations come last, in one list, so a truncated file lacks the closing bracket and
 //! is rejected. Plans of other versions and for unknown systems are rejected too.
 
+#[doc(hidden)]
+pub mod internal;
+
 use std::fmt::Write;
 
 use serde::de::DeserializeOwned;
@@ -157,11 +160,7 @@ fn inline(name: &str, value: &dyn erased_serde::Serialize) -> Result<String, Sav
     }
 }
 
-pub(crate) fn line(
-    text: &mut String,
-    name: &str,
-    value: &dyn erased_serde::Serialize,
-) -> Result<(), SavePlanError> {
+fn line(text: &mut String, name: &str, value: &dyn erased_serde::Serialize) -> Result<(), SavePlanError> {
     let value = inline(name, value)?;
     writeln!(text, "{name} = {value}").expect("writing to a string does not fail");
     Ok(())
@@ -185,7 +184,7 @@ fn lines(text: &mut String, name: &str, table: &toml::Table) -> Result<(), SaveP
     Ok(())
 }
 
-pub(crate) fn list<T: Serialize>(text: &mut String, name: &str, values: &[T]) -> Result<(), SavePlanError> {
+fn list<T: Serialize>(text: &mut String, name: &str, values: &[T]) -> Result<(), SavePlanError> {
     if values.is_empty() {
         return line(text, name, &values);
     }

@@ -1,6 +1,7 @@
 //! A kept failure fails until its bug is fixed, and says when a pass shows nothing. The inputs are in `snapshots/inputs/kept`.
 
 use std::fs;
+use std::sync::OnceLock;
 
 use stormglass::App;
 use stormglass::cli::kept;
@@ -21,9 +22,10 @@ system = "raft"
 bug = "read-local-leader"
 checks = ["linearizable"]
 params = { election-timeout-min = "150ms", election-timeout-max = "300ms", heartbeat-interval = "50ms", check-quorum = false }
-workload.kv = { rate = 30, keys = 1 }
+cluster.clients = 6
+workload.kv = { rate = 60, keys = 1, mix = { read = 6, write = 1, cas = 0 } }
 phases.chaos = "4s"
-nemesis.faults = ["isolate", "delay"]
+nemesis.faults = ["isolate"]
 "#;
 
 fn write(folder: &TempDir, file: &str, text: &str) {
@@ -48,18 +50,23 @@ fn shows(folder: &TempDir, line: &str, code: i32, phrases: &[&str]) -> String {
     output
 }
 
-/// The command that keeps the first failure of the scenario, which is then minimized already.
+/// The command that keeps the first failure of the scenario.
 fn keep_line(folder: &TempDir) -> String {
-    let report = run(folder, "run mine/early --seeds 16", 1);
+    let report = run(folder, "run mine/early --seeds 100 --no-shrink --set expect=violated --jobs 1", 0);
     let seed = report.split_once("--seed ").unwrap().1.split_whitespace().next().unwrap();
     format!("keep mine/early --seed {seed} --name mine")
 }
 
 /// A failure of Raft that is kept like that of a user: its plan must pass.
 fn kept_raft() -> TempDir {
+    static TEXT: OnceLock<String> = OnceLock::new();
     let folder = tempdir().unwrap();
     write(&folder, SCENARIO, RAFT);
-    shows(&folder, &keep_line(&folder), 0, &["miss it with a chance of less than 0.1%"]);
+    let text = TEXT.get_or_init(|| {
+        shows(&folder, &keep_line(&folder), 0, &["miss it with a chance of less than 0.1%"]);
+        read(&folder, KEPT)
+    });
+    write(&folder, KEPT, text);
     edit(&folder, KEPT, "expect = { violated-by = [\"linearizable\"] }", "expect = \"ok\"");
     folder
 }
@@ -92,7 +99,7 @@ fn it_is_stale_without_its_situation_until_it_is_renewed() {
     let folder = kept_raft();
     edit(&folder, SCENARIO, "150ms", "9s");
     edit(&folder, SCENARIO, "300ms", "10s");
-    shows(&folder, "run --kept", 0, &["STALE", "no node became leader", &format!("keep --renew {KEPT}")]);
+    shows(&folder, "run --kept", 0, &["STALE", "situation occurred in 0", &format!("keep --renew {KEPT}")]);
     shows(&folder, "run --kept --format junit", 0, &["kept/mine::stale", "<skipped", "keep --renew"]);
     shows(&folder, "run --kept --format github", 0, &["::warning file=snapshots/regressions/mine.toml"]);
     shows(&folder, "run --kept --deny-stale --format junit", 3, &["<error"]);
@@ -109,6 +116,7 @@ fn the_file_depends_neither_on_the_jobs_nor_on_an_earlier_minimizing() {
     let folder = tempdir().unwrap();
     write(&folder, SCENARIO, RAFT);
     let keep = keep_line(&folder);
+    run(&folder, &keep.replace("keep", "replay").replace("--name mine", "--shrink"), 1);
     assert!(!run(&folder, &format!("{keep} --jobs 1"), 0).contains(" shrunk "));
     let text = read(&folder, KEPT);
     fs::remove_dir_all(folder.path().join("target")).unwrap();
@@ -212,4 +220,19 @@ fn a_written_fault_names_the_node_of_its_point() {
     assert!(hit("crash").ends_with("(leader)") && hit("crash")[..2] == hit("isolate")[..2]);
     edit(&folder, SCENARIO, "isolate.target = \"@writer\"", "isolate.target = \"@reader\"");
     shows(&folder, "run mine/early", 2, &["no node is ever named `reader`", "early.toml:"]);
+}
+
+/// With the default of a written setting, even correct code may fail.
+#[test]
+fn a_minimized_plan_keeps_the_written_settings() {
+    let folder = tempdir().unwrap();
+    write(
+        &folder,
+        SCENARIO,
+        &(RAFT.replace(BUG, "").replace("\"50ms", "\"40ms") + "availability.unavailable-at-most = \"100ms\""),
+    );
+    let replay =
+        keep_line(&folder).replace("keep", "replay").replace("--name mine", "--shrink --save plan.toml");
+    run(&folder, &replay, 1);
+    assert!(read(&folder, "plan.toml").contains("heartbeat-interval = \"40ms\""));
 }

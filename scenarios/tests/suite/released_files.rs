@@ -117,6 +117,11 @@ fn every_released_plan_gives_its_recorded_result() {
     }
     let wrong: Vec<String> = plans.iter().filter_map(|file| kept::judge(&app, file).err()).collect();
     assert!(wrong.is_empty(), "{}", wrong.join("\n"));
+    // A nearby run must not stand in for the plan itself.
+    for file in &plans {
+        let (page, _) = stormglass(&["replay", file.to_str().unwrap()]).unwrap();
+        assert!(!page.contains("NOT AS EXPECTED"), "{page}");
+    }
 }
 
 #[test]
@@ -127,8 +132,11 @@ fn outdated_plans_open_and_say_that_their_violation_is_missing() {
         let (page, status) = stormglass(&["replay", file.to_str().unwrap()]).unwrap();
         assert!(page.contains("This plan no longer shows what it expects"), "{reason}, but:\n{page}");
         assert_ne!(status, ExitStatus::Ok, "{page}");
-        let page = kept::judge(&app, &file).unwrap_err();
-        assert!(page.contains("This plan no longer"), "{page}");
+        // Nearby runs find a failure that has only lost its draws.
+        match kept::judge(&app, &file) {
+            Ok(()) => assert_eq!(*reason, OTHER_DRAWS),
+            Err(page) => assert!(*reason != OTHER_DRAWS && page.contains("This plan no longer"), "{page}"),
+        }
     }
 }
 

@@ -4,8 +4,8 @@
 
 use serde::{Deserialize, Serialize};
 use stormglass_core::time::{Duration, Time};
-use stormglass_files::internal::{parse, write_line, write_list};
 use stormglass_files::plan_file::SavePlanError;
+use stormglass_files::plan_file::internal::{parse, write_line, write_list};
 use stormglass_files::{Diagnostics, Source};
 use stormglass_plan::problem::Problem;
 

@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use serde::{Deserialize, Serialize};
 use stormglass_core::random::Ratio;
 use stormglass_core::time::{Duration, Time};
-use stormglass_files::internal::OperationLine;
+use stormglass_files::plan_file::internal::OperationLine;
 use stormglass_plan::fault::OpenFault;
 use stormglass_plan::kind::{Family, OpenKind};
 use stormglass_plan::plan::{Disks, Network, OpenPlan, OpenPlannedFault, Timeline};

@@ -34,7 +34,7 @@ const fn budget(form: FormName, is_costly: bool) -> (u64, u64) {
 /// The work of a seed is the mean of this many.
 const SEEDS: u64 = 12;
 /// Renewing makes a form slower by these factors, per mille, until its situation occurs again.
-const SLOWER: [u64; 7] = [1000, 1500, 2500, 4000, 7000, 12_000, 500];
+const SLOWER: [u64; 8] = [1000, 1500, 2500, 4000, 7000, 12_000, 30_000, 500];
 
 /// How the forms of a failure are made.
 pub struct Tuning<'t> {

@@ -3,7 +3,7 @@
 use stormglass_core::id::NodeId;
 use stormglass_core::system::Role;
 use stormglass_core::time::{Duration, Time};
-use stormglass_files::internal::OperationLine;
+use stormglass_files::plan_file::internal::OperationLine;
 use stormglass_plan::fault::Target;
 use stormglass_plan::internal::points::{Point, Reached, TargetNode, nodes_of, target_of};
 use stormglass_plan::plan::OpenPlannedFault;

@@ -118,7 +118,8 @@ impl Kept {
         Kept::open(&*subject, source, matches!(own.source, PlanSource::Scenario(..)).then_some(case))
     }
 
-    /// Whether it is a failure of this check, with the present settings of this seed. Minimizing may have removed steps of operators.
+    /// Whether it is a failure of this check, with the present settings of this seed. Minimizing may have removed steps of operators, and
+    /// settings of a system in Rust.
     #[must_use]
     pub fn is_of(&self, case: &dyn Case, seed: Seed, check: &str) -> bool {
         let Some((ground, drawn)) =
@@ -130,7 +131,7 @@ impl Kept {
         let mut keys = own
             .params
             .keys()
-            .chain(drawn.params.keys())
+            .chain(drawn.params.keys().filter(|_| ground.is_costly()))
             .filter(|key| !["change", "inputs"].contains(&key.as_str()));
         ground.check == check
             && (&own.bug, &own.availability) == (&drawn.bug, &drawn.availability)

@@ -13,6 +13,8 @@ pub(crate) struct Written {
     pub(crate) endless_faults: Vec<u64>,
     /// Whether the workload is known to use all its kinds of operations until the end.
     pub(crate) has_steady_workload: bool,
+    /// The settings that the scenario or one of its modes has.
+    pub(crate) settings: Vec<String>,
     /// Why the workload or the outage is too weak to fail.
     pub(crate) weaknesses: Vec<String>,
 }
@@ -21,8 +23,15 @@ impl Written {
     pub(crate) fn of(scenario: &OpenScenario, facts: Facts) -> Written {
         let endless = (0..).zip(&scenario.faults).filter(|(_, fault)| fault.lasts.is_none());
         let weaknesses = [one_sided_mix(scenario, facts), short_outage(scenario)].into_iter().flatten();
+        let modes = scenario.modes.values().flat_map(|modes| modes.values());
         Written {
             endless_faults: endless.map(|(index, _)| index).collect(),
+            settings: scenario
+                .params
+                .keys()
+                .chain(modes.flat_map(|mode| mode.params.keys()))
+                .cloned()
+                .collect(),
             has_steady_workload: facts.has_operating_system
                 || !matches!(scenario.workload, Some(Workload::Custom(_) | Workload::Requests(_))),
             weaknesses: weaknesses.filter(|_| scenario.expect.is_ok()).collect(),

@@ -10,6 +10,8 @@ use stormglass_core::system::System;
 pub(crate) struct ClientState<S: System> {
     pub(crate) client: S::Client,
     pub(crate) process: ProcessId,
+    /// Whether the time of its first start has come.
+    pub(crate) has_booted: bool,
     /// The operation in progress.
     pub(crate) open: Option<OperationId>,
     /// The index in the plan of the last operation that it has begun.
@@ -23,6 +25,7 @@ impl<S: System> ClientState<S> {
         ClientState {
             client,
             process: ProcessId(u64::from(id.0)),
+            has_booted: false,
             open: None,
             last: 0,
             waiting: VecDeque::new(),

@@ -1,5 +1,6 @@
 //! The part of faults that needs the types of the system: hosts start, crash and are replaced, timers move, and messages are removed.
 
+use stormglass_core::behaviours::Behaviours;
 use stormglass_core::disk::CrashLoss;
 use stormglass_core::history::Outcome;
 use stormglass_core::id::Address;
@@ -89,6 +90,12 @@ impl<S: System> World<S> {
         // If it has crashed before, it starts when the crash ends.
         if !self.hosts.is_down(host) {
             self.accept(host, id, Input::Start);
+        }
+        if let Some(client) = self.hosts.client_mut(host as usize) {
+            client.has_booted = true;
+            if !client.waiting.is_empty() && !Behaviours::of_format(self.plan.format).invokes_before_start {
+                self.begin_next_operation(host);
+            }
         }
     }
 

@@ -2,6 +2,7 @@
 
 use std::collections::VecDeque;
 
+use stormglass_core::behaviours::Behaviours;
 use stormglass_core::history::Outcome;
 use stormglass_core::id::Address;
 use stormglass_core::random::{CausalId, Purpose};
@@ -56,6 +57,9 @@ impl<S: System> World<S> {
         }
         let (now, plan) = (self.schedule.now(), &self.plan);
         let Some(client) = self.hosts.client_mut(host as usize) else { return };
+        if !client.has_booted && !Behaviours::of_format(plan.format).invokes_before_start {
+            return;
+        }
         if !plan.waits.is_empty() && waits_for_point(plan, self.points.as_deref(), &client.waiting, now) {
             return;
         }

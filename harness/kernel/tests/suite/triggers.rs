@@ -4,6 +4,8 @@ use std::sync::Arc;
 
 use stormglass_core::disk::CrashLoss;
 use stormglass_core::prelude::*;
+use stormglass_core::random::Seed;
+use stormglass_core::trace::Kind;
 use stormglass_kernel::MonitoredRun;
 use stormglass_plan::engine::Tracing;
 use stormglass_plan::fault::{Crash, Fault, Target};
@@ -155,4 +157,17 @@ fn an_operation_waits_for_its_point() {
     assert_eq!(invoked("step = { kind = 'fault-begins', id = 0, delay = '50ms' }"), Some(ms(550)));
     assert_eq!(invoked("step = { kind = 'fault-begins', id = 0 }"), Some(ms(510)));
     assert_eq!(invoked("event = { kind = 'role-change', name = 'candidate' }"), None);
+}
+
+#[test]
+fn an_operation_at_the_time_zero_waits_for_the_start_of_its_client() {
+    let starts_first = |format, seed| {
+        let plan = Plan { format, seed: Seed(seed), ..with_operations(1, &[(0, 0, 1)], plan(1, [])) };
+        let records = run_traced(&Probe::default(), plan, Tracing::On).run.trace.unwrap().records;
+        let place = |kind| {
+            records.iter().rposition(|it| it.kind == kind && it.address == Some(ClientId(0).into())).unwrap()
+        };
+        place(Kind::Start) < place(Kind::Invoke)
+    };
+    assert!((0..16).all(|seed| starts_first(4, seed)) && !(0..16).all(|seed| starts_first(3, seed)));
 }

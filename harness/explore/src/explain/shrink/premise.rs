@@ -4,6 +4,8 @@
 //! operations keep their clients, arguments and times. The assertion must fail between the same two written times as before.
 //!
 //! An assertion that fails after the settle phase keeps that time to recover, even if all faults were drawn.
+//!
+//! Any check may rely on the settings that the scenario writes, so only drawn settings can return to their defaults.
 
 use std::sync::Arc;
 
@@ -18,10 +20,13 @@ use super::finding::Finding;
 use crate::prepare::Trial;
 
 /// Allows every candidate.
-pub(super) const NONE: Premise = Premise { timetable: None, settled: None, failed: None };
+pub(super) const NONE: Premise =
+    Premise { settings: Vec::new(), timetable: None, settled: None, failed: None };
 
 /// The premise of one failure.
 pub(crate) struct Premise {
+    /// The names of the settings that must stay.
+    settings: Vec<String>,
     timetable: Option<Timetable>,
     /// The original phases, if the assertion failed after the settle phase.
     settled: Option<Timeline>,
@@ -43,8 +48,18 @@ impl Premise {
     pub(crate) fn of(trial: &Trial, check: &str, finding: &Finding, failed: Option<Time>) -> Premise {
         let plan = &trial.plan;
         let is_planted = plan.bug.is_some() || plan.changes.versions.values().any(|it| it.bug.is_some());
-        if is_planted || !trial.is_assertion(check) {
+        if is_planted {
             return NONE;
+        }
+        let (drawn, defaults) = (trial.setup.subject.drawn_settings(), trial.setup.subject.settings());
+        let is_written = |name: &String| {
+            trial.setup.written.settings.contains(name)
+                || drawn.iter().all(|it| it.name.split('.').next() != Some(name))
+        };
+        let changed = plan.params.iter().filter(|&(name, value)| defaults.get(name) != Some(value));
+        let settings = changed.map(|(name, _)| name.clone()).filter(is_written).collect();
+        if !trial.is_assertion(check) {
+            return Premise { settings, ..NONE };
         }
         let faults = plan.faults.iter().filter(|it| it.timed().is_some()).flat_map(|it| [it.at, it.until]);
         let in_settings = (0..).map_while(|index| trial.setup.subject.without_change(&plan.params, index));
@@ -52,6 +67,7 @@ impl Premise {
         let times: Vec<Time> = faults.chain(changes).collect();
         let invoked = finding.invoked.iter().copied().collect();
         Premise {
+            settings,
             timetable: (!times.is_empty()).then(|| Timetable { plan: plan.clone(), times, invoked }),
             settled: Some(plan.timeline).filter(|it| it.heal < it.settle && failed >= Some(it.settle)),
             failed,
@@ -87,7 +103,8 @@ impl Premise {
             settle.since(heal) >= old.settle.since(old.heal)
                 && (self.failed < Some(old.end) || end.since(settle) >= old.end.since(old.settle))
         };
-        self.settled.is_none_or(has_time)
+        self.settings.iter().all(|name| plan.params.contains_key(name))
+            && self.settled.is_none_or(has_time)
             && self.timetable.as_ref().is_none_or(|Timetable { plan: old, .. }| {
                 (plan.timeline, &plan.cluster, &plan.topology, &plan.params)
                     == (old.timeline, &old.cluster, &old.topology, &old.params)
