@@ -65,13 +65,13 @@ impl<A: Application, Id: Copy> Host<A, Id> {
     /// The local time of day, in nanoseconds since 1970. It can be wrong, and it can jump.
     #[must_use]
     pub fn wall_clock(&self) -> Time {
-        self.handle.step(|cx| cx.wall_clock()).unwrap_or_default()
+        self.handle.clocks().unwrap_or_default().1
     }
 
     /// The local monotonic clock. It can run fast or slow.
     #[must_use]
     pub fn elapsed(&self) -> Time {
-        self.handle.step(|cx| cx.elapsed()).unwrap_or_default()
+        self.handle.clocks().unwrap_or_default().0
     }
 
     /// A random number generator of this host. Each call returns a different one.
@@ -111,9 +111,13 @@ impl<A: Application> Host<A, NodeId> {
         HostDisk::of(self.handle.clone())
     }
 
-    /// Reports an event to the monitors, and adds it to the timeline.
+    /// Reports an event to the monitors, and adds it to the timeline. This changes no delay and no draw of the run.
     pub fn emit(&self, event: impl Into<A::Event>) {
-        self.handle.step(|cx| cx.emit(HostEvent::Emitted(event.into())));
+        let (run, host) = (self.handle.shared_run(), self.handle.index());
+        run.driver.step(host, run.now(), |world, now| {
+            world.emit(host, now, HostEvent::Emitted(event.into()));
+            Some(())
+        });
     }
 
     /// Names a place in the code at which the fault `crash-at-point` can crash the server. If the server crashes here, this call never returns.
@@ -138,8 +142,9 @@ impl<A: Application> Host<A, NodeId> {
 
     /// Sets what the server waits for. A verdict can then report why there is no progress.
     pub fn set_awaited(&self, what: Option<&str>) {
-        self.handle.node(|node, cx| {
-            node.awaits = what.map(|what| Awaited { what: what.to_owned(), since: cx.elapsed() });
+        let Some((since, _)) = self.handle.clocks() else { return };
+        self.handle.shared_run().driver.with_node(self.handle.index(), |node| {
+            node.awaits = what.map(|what| Awaited { what: what.to_owned(), since });
         });
     }
 }
@@ -213,6 +218,12 @@ impl<A: Application> Handle<A> {
             Address::Node(_) => self.node(|_, cx| act(cx)),
             Address::Client(_) => self.client(|_, cx| act(cx)),
         }
+    }
+
+    /// What the monotonic clock and the wall clock show. Returns `None` if the host has crashed.
+    fn clocks(&self) -> Option<(Time, Time)> {
+        let (run, host) = (self.shared_run(), self.index());
+        run.driver.step(host, run.now(), |world, now| world.read_clocks(host, now))
     }
 
     fn node<T>(&self, act: impl FnOnce(&mut ServerInbox, &mut Context<'_, Hosted<A>>) -> T) -> Option<T> {

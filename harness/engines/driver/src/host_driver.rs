@@ -187,7 +187,8 @@ impl<S: System> HostDriver<S> {
         self.step(host, now, |world, now| world.step_client(host, now, act))
     }
 
-    fn step<T>(
+    /// Calls `act` for an application, and wakes the lanes that it affects. Returns `None` if the run is over.
+    pub(crate) fn step<T>(
         &self,
         host: usize,
         now: Time,

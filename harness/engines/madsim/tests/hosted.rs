@@ -30,6 +30,8 @@ use tokio::io::{AsyncReadExt as _, AsyncWriteExt as _};
 enum Echo {
     #[default]
     Correct,
+    /// The server is correct, and reports each connection.
+    Reports,
     /// The server panics in its main task.
     Panics,
     /// The server panics in a spawned task.
@@ -56,6 +58,10 @@ impl Application for Echo {
                 assert!(echo != Echo::Panics, "the server has failed");
                 if echo == Echo::StartsAThread {
                     drop(std::thread::Builder::new().spawn(|| ()));
+                }
+                if echo == Echo::Reports {
+                    host.emit(format!("accepted at {}", host.elapsed()));
+                    host.set_awaited(Some("a byte"));
                 }
                 host.point("accepted").await;
                 madsim::task::spawn_local(async move {
@@ -152,6 +158,19 @@ fn faults_reach_programs() {
             let during_fault = invoked > ms(1_050) && invoked < ms(1_750);
             let outside_fault = invoked < ms(750) || invoked > ms(2_050);
             assert!(!(during_fault && succeeded) && (!outside_fault || succeeded), "{fault:?}: {one}");
+        }
+    }
+}
+
+#[test]
+fn reports_change_a_run_only_in_older_plans() {
+    for (seed, fault) in (0..).zip(faults()) {
+        for format in [3, 4] {
+            let plan = plan(seed, Some(fault.clone()), Link::default());
+            let plan = Arc::new(Plan { format, ..Plan::clone(&plan) });
+            let [silent, reported] = [Echo::Correct, Echo::Reports].map(|echo| run(echo, &plan));
+            let is_same = silent.digest == reported.digest && silent.history == reported.history;
+            assert_eq!(is_same, format == 4, "{fault:?}");
         }
     }
 }

@@ -9,7 +9,7 @@ use stormglass_plan::engine::{EngineFor, Tracing};
 use stormglass_plan::scenario::Scenario;
 use stormglass_turmoil::prelude::*;
 
-/// Visits a point once a second. The value says whether it also names conditions.
+/// Visits a point once a second. The value says whether it also names conditions and reports what it does.
 #[derive(Clone, Copy, Debug, Default, Serialize, Deserialize)]
 struct Ticks(bool);
 
@@ -20,12 +20,14 @@ impl Application for Ticks {
     type Event = String;
 
     fn serve(&self, host: ServerHost<Self>) -> impl Future<Output = Result<(), BoxError>> + 'static {
-        let has_conditions = self.0;
+        let reports = self.0;
         async move {
             loop {
                 let fires = host.buggify("tick");
-                if has_conditions {
+                if reports {
                     host.sometimes("it fires", fires);
+                    host.emit(format!("it is {} or {}", host.elapsed(), host.wall_clock()));
+                    host.set_awaited(Some("the next tick"));
                 }
                 tokio::time::sleep(std::time::Duration::from_secs(1)).await;
             }
@@ -46,7 +48,7 @@ impl Application for Ticks {
 }
 
 #[test]
-fn conditions_and_points_are_counted_and_conditions_change_no_digest() {
+fn conditions_and_points_are_counted_and_reports_change_no_digest() {
     let scenario = Scenario::named("ticks/test").about("It ticks.").system("ticks").nodes(1).clients(0);
     for (rate, count) in [(None, 0), (Some(Ratio::from_percent(100)), 1)] {
         let mut plan = stormglass_plan::plan::<KvOp>(&scenario, Seed(1)).unwrap();
