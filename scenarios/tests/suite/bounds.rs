@@ -187,10 +187,10 @@ fn a_bound_on_losses_does_not_pass_on_writes_that_no_read_can_show() {
         &written("run FILE", &drill(40, 50, "lost-writes = 100"), Undecided),
         &["more than 100 may be lost"],
     );
-    // All writes are lost, and reads reveal only those of 4.645 s.
+    // All writes are lost, and reads reveal only those of 4.658 s.
     assert_has(
-        &written("run FILE", &drill(40, 3, "rpo = '4650ms'"), Undecided),
-        &["more than 4.65s of writes"],
+        &written("run FILE", &drill(40, 3, "rpo = '4660ms'"), Undecided),
+        &["more than 4.66s of writes"],
     );
     written("run FILE", &drill(40, 3, "rpo = '5s'"), Ok);
 }

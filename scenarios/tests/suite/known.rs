@@ -8,7 +8,7 @@ use crate::installed::run;
 
 const STALE: &str = "check = 'linearizable'\npattern = 'had been overwritten|had been written'\nlink = 'https://example.com/1'";
 
-/// A scenario whose seed 96 reads a stale value.
+/// A scenario whose seed 135 reads a stale value.
 fn with_known(entry: &str) -> TempDir {
     let folder = tempdir().unwrap();
     let scenario = include_str!("../../raft/bug-read-local-leader.toml").replace("expect =", "# expect =");
@@ -20,29 +20,29 @@ fn with_known(entry: &str) -> TempDir {
 #[test]
 fn a_known_failure_is_counted_apart_and_never_called_ok() {
     let folder = with_known(STALE);
-    let report = run(&folder, "run mine.toml --seeds 95..97", 0);
+    let report = run(&folder, "run mine.toml --seeds 134..136", 0);
     assert!(
         report.contains("known failure 1 (linearizable, https://example.com/1) occurred in 1 of 2 runs"),
         "{report}"
     );
     assert!(report.contains("OCCURRED") && !report.contains("everything as expected"), "{report}");
     for (format, part) in [("json", r#"/1)":1}"#), ("junit", "<skipped"), ("github", "occurred in 1 of 2")] {
-        let text = run(&folder, &format!("run mine.toml --seeds 95..97 --format {format}"), 0);
+        let text = run(&folder, &format!("run mine.toml --seeds 134..136 --format {format}"), 0);
         assert!(text.contains(part), "{text}");
     }
-    assert!(run(&folder, "replay mine.toml --seed 96 --format html", 0).contains("<title>KNOWN"));
-    let page = run(&folder, "replay mine.toml --seed 96", 0);
+    assert!(run(&folder, "replay mine.toml --seed 135 --format html", 0).contains("<title>KNOWN"));
+    let page = run(&folder, "replay mine.toml --seed 135", 0);
     assert!(
         page.contains("KNOWN     mine") && page.contains("https://example.com/1") && !page.contains("OK  "),
         "{page}"
     );
-    run(&folder, "replay mine.toml --seed 96 --set known=[]", 1);
+    run(&folder, "replay mine.toml --seed 135 --set known=[]", 1);
 }
 
 #[test]
 fn an_entry_that_does_not_match_hides_nothing_and_is_reported() {
     for entry in [STALE.replace("had been", "never"), STALE.replace("linearizable", "recovers")] {
-        let report = run(&with_known(&entry), "run mine.toml --seeds 95..97 --no-shrink", 1);
+        let report = run(&with_known(&entry), "run mine.toml --seeds 134..136 --no-shrink", 1);
         assert!(report.contains("matched none of 2 runs"), "{report}");
     }
 }

@@ -156,14 +156,23 @@ fn a_fault_that_waits_for_an_event_begins_as_in_the_kernel() {
         let first = |run: &Run<KvOp, KvRet>| {
             let waited =
                 run.injected_faults.iter().filter(|it| plan.trigger(plan.faults[it.fault].id).is_some());
-            let (at, fault, on) = waited.map(|it| (it.at, it.fault, it.on.clone())).min()?;
-            // Among nodes that restart at the same time, the engine's order decides whose event it is.
-            let is_tied = run.downs.iter().filter(|down| down.until == Some(at)).count() > 1;
-            Some((at, fault, on.len(), (!is_tied).then_some(on)))
+            waited.map(|it| ((it.at, it.fault, it.on.len()), it.on.clone())).min().unzip()
         };
         let kernel = first(&Kernel.run(&RaftKv::default(), &plan, Tracing::Off));
-        assert_eq!(first(&engine(&plan, |_| Duration::ZERO)), kernel, "seed {}", plan.seed);
-        compared += usize::from(kernel.is_some());
+        let external = first(&engine(&plan, |_| Duration::ZERO));
+        assert_eq!(external.0, kernel.0, "seed {}", plan.seed);
+        let Some((at, ..)) = kernel.0 else { continue };
+        // The fault prefers the node of its event. Among simultaneous steps, the engine's order decides which node that is.
+        assert!(external == kernel || nodes_with_inputs(&plan, at) > 1, "seed {}", plan.seed);
+        compared += usize::from(external == kernel);
     }
     assert!(compared >= 15, "{compared}");
+}
+
+/// How many nodes start or receive a message at this time.
+fn nodes_with_inputs(plan: &Arc<Plan>, at: Time) -> usize {
+    use stormglass_core::trace::Kind::{Deliver, Start};
+    let records = Kernel.run(&RaftKv::default(), plan, Tracing::Before(at)).trace.unwrap().records;
+    let inputs = records.iter().filter(|record| record.at == at && matches!(record.kind, Start | Deliver));
+    std::collections::BTreeSet::from_iter(inputs.filter_map(|record| record.address?.node())).len()
 }
