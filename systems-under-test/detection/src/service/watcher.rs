@@ -57,10 +57,12 @@ impl Watcher {
         let settings = Settings { method: Method::Heartbeats, period, timeout, ..Settings::default() };
         // A watcher also declares failures between its rounds, so the last round of a silence may not have ended.
         let accuracy = Accuracy::new(Settings { timeout: timeout.saturating_sub(period), ..settings });
+        // Heartbeats may be much rarer than rounds, so the 15 periods in which a view must converge last at least half the timeout.
+        let convergence = ViewsConverge::new(Settings { period: period.max(timeout / 30), ..settings });
         vec![
             EventLog::lift::<S, _>(Completeness::new(settings), move |node| find(node).map(Watcher::parts)),
             EventLog::lift::<S, _>(accuracy, move |node| find(node).map(Watcher::parts)),
-            EventLog::lift::<S, _>(ViewsConverge::new(settings), move |node| find(node).map(Watcher::parts)),
+            EventLog::lift::<S, _>(convergence, move |node| find(node).map(Watcher::parts)),
         ]
     }
 
