@@ -94,7 +94,11 @@ impl<S: System> World<S> {
         if let Some(client) = self.hosts.client_mut(host as usize) {
             client.has_booted = true;
             if !client.waiting.is_empty() && !Behaviours::of_format(self.plan.format).invokes_before_start {
-                self.begin_next_operation(host);
+                self.schedule.push_control(
+                    self.now(),
+                    id.child(FOLLOW_UP),
+                    ControlEvent::NextOperation { host },
+                );
             }
         }
     }

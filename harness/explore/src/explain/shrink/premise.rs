@@ -20,10 +20,11 @@ use super::finding::Finding;
 use crate::prepare::Trial;
 
 /// Allows every candidate.
-pub(super) const NONE: Premise =
+pub(super) static NONE: Premise =
     Premise { settings: Vec::new(), timetable: None, settled: None, failed: None };
 
 /// The premise of one failure.
+#[derive(Default)]
 pub(crate) struct Premise {
     /// The names of the settings that must stay.
     settings: Vec<String>,
@@ -49,7 +50,7 @@ impl Premise {
         let plan = &trial.plan;
         let is_planted = plan.bug.is_some() || plan.changes.versions.values().any(|it| it.bug.is_some());
         if is_planted {
-            return NONE;
+            return Premise::default();
         }
         let (drawn, defaults) = (trial.setup.subject.drawn_settings(), trial.setup.subject.settings());
         let is_written = |name: &String| {
@@ -59,7 +60,7 @@ impl Premise {
         let changed = plan.params.iter().filter(|&(name, value)| defaults.get(name) != Some(value));
         let settings = changed.map(|(name, _)| name.clone()).filter(is_written).collect();
         if !trial.is_assertion(check) {
-            return Premise { settings, ..NONE };
+            return Premise { settings, ..Premise::default() };
         }
         let faults = plan.faults.iter().filter(|it| it.timed().is_some()).flat_map(|it| [it.at, it.until]);
         let in_settings = (0..).map_while(|index| trial.setup.subject.without_change(&plan.params, index));
