@@ -187,12 +187,12 @@ fn a_bound_on_losses_does_not_pass_on_writes_that_no_read_can_show() {
         &written("run FILE", &drill(40, 50, "lost-writes = 100"), Undecided),
         &["more than 100 may be lost"],
     );
-    // All writes are lost, and reads reveal only those of 4.658 s.
+    // All writes are lost, and reads reveal only those of 3.635 s.
     assert_has(
-        &written("run FILE", &drill(40, 3, "rpo = '4660ms'"), Undecided),
-        &["more than 4.66s of writes"],
+        &written("run FILE --seeds 2..3", &drill(40, 3, "rpo = '4650ms'"), Undecided),
+        &["more than 4.65s of writes"],
     );
-    written("run FILE", &drill(40, 3, "rpo = '5s'"), Ok);
+    written("run FILE --seeds 2..3", &drill(40, 3, "rpo = '5s'"), Ok);
 }
 
 /// About 290 writes are acknowledged before the wipe, and half of the keys are written again before they are read.

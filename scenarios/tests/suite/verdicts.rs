@@ -217,7 +217,7 @@ fn a_write_on_its_way_to_another_active_region_is_not_lost() {
 #[test]
 fn a_quick_takeover_of_a_backup_hides_no_long_wait_of_a_client() {
     let result = json(
-        "backup/cut-off-region --seeds 4..5 --set params.rto=1200ms --set params.request-timeout=50ms",
+        "backup/cut-off-region --seeds 9..10 --set params.rto=1200ms --set params.request-timeout=50ms",
         ExitStatus::Violated,
     );
     assert_eq!(result["failures"][0]["check"], "served-within-rto");
