@@ -112,6 +112,9 @@ impl PlainTest {
         {
             return Some(Err(format!("{TEST_ARGUMENTS}: the file `{file}` does not exist")));
         }
+        if words == ["run", "--kept"] {
+            return Some(self.run_kept());
+        }
         let renews_all =
             words.iter().any(|word| word == "--renew") && !words.iter().any(|word| plan_file::is_toml(word));
         if !renews_all && !words.iter().any(|word| word == "--help" || self.is_named_by(word)) {
@@ -144,6 +147,11 @@ impl PlainTest {
     /// The page of the first one that has another result than it expects.
     pub fn run_kept(&self) -> Result<(), String> {
         warn_about_orphans();
+        if kept::judging::denies_stale()?
+            && let Some(warning) = orphans::warnings().pop()
+        {
+            return Err(warning);
+        }
         let files = kept::plans_in(&self.kept).map_err(|error| error.to_string())?;
         let judge = |file| kept::judging::judge(self.console(), file, test_page, &|_| self.case());
         files.iter().try_for_each(|file| judge(file)?.in_test(file).map(drop))

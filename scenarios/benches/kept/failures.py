@@ -66,7 +66,7 @@ class SmallRaft:
     changes: list[str]
 
     def run(self, folder: Path, **variables: str) -> Output:
-        return run([self.test], folder, **{"BUG": self.bug, "STORMGLASS_SEEDS": "1"} | variables)
+        return run([self.test], folder, **{"BUG": self.bug} | variables)
 
     def keep(self, folder: Path) -> Output:
         if not (folder / "found.toml").exists():
@@ -75,10 +75,10 @@ class SmallRaft:
         return self.run(folder, STORMGLASS_ARGS="keep found.toml")
 
     def edited(self, folder: Path) -> list[Output]:
-        return [self.run(folder, CHANGE=change) for change in self.changes]
+        return [self.run(folder, CHANGE=change, STORMGLASS_ARGS="run --kept") for change in self.changes]
 
     def fixed(self, folder: Path) -> Output:
-        return self.run(folder, BUG="")
+        return self.run(folder, BUG="", STORMGLASS_ARGS="run --kept")
 
     def seed_seconds(self, folder: Path) -> float:
         return self.run(folder.parent, BUG="", STORMGLASS_SEEDS="50").seconds / 50

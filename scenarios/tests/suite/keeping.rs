@@ -106,7 +106,7 @@ fn it_is_stale_without_its_situation_until_it_is_renewed() {
 
     edit(&folder, KEPT, BUG, "");
     shows(&folder, "keep --renew", 0, &["renewed"]);
-    shows(&folder, "run --kept --deny-stale", 0, &["was renewed after its fix"]);
+    shows(&folder, "run --kept --deny-stale", 0, &["did not fail when renewed"]);
     edit(&folder, KEPT, "system = \"raft\"\n", &format!("system = \"raft\"\n{BUG}"));
     run(&folder, "run --kept", 1);
 }
@@ -189,7 +189,7 @@ fn an_older_file_gets_nearby_runs_and_is_upgraded() {
 
         write(&folder, KEPT, &text.replace("\nbug =", "\n# bug ="));
         shows(&folder, "run --kept --deny-stale", 3, &["STALE", "has only an exact plan"]);
-        shows(&folder, "keep --renew", 0, &["it no longer fails"]);
+        shows(&folder, "keep --renew", 0, &["taken to be fixed"]);
         run(&folder, "run --kept --deny-stale", 0);
     }
 }
@@ -207,6 +207,8 @@ fn an_answer_in_two_writes_hides_nothing_and_a_fix_in_the_scenario_counts() {
     shows(&folder, "run --kept --deny-stale", 0, &["follows its scenario in program.store.command"]);
     edit(&folder, KEPT, "\nfollows =", "\n# follows =");
     run(&folder, "run --kept", 1);
+    write(&folder, "server.py", "raise SystemExit(1)");
+    assert!(!run(&folder, "run --kept", 1).contains("STALE"));
 }
 
 #[test]

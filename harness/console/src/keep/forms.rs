@@ -160,7 +160,8 @@ impl Keeper<'_> {
             ));
         };
         let report = audited(&*kept.exact.case, Seed(0)).map_err(in_file)?;
-        let digest = report.verdict.violation().map(|_| report.digest);
+        let digest =
+            report.verdict.violation().filter(|_| !kept.has_outdated_premise()).map(|_| report.digest);
         let summary = match if digest.is_some() { Tested::Exact } else { kept.test() } {
             Tested::Variant(run) => Summary::Fails(run),
             Tested::Passed(_) if !expect.is_ok() => {

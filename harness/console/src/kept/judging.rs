@@ -92,7 +92,9 @@ pub fn judge(
         open(console.registry, &source, None, find).map_err(|error| error.to_string())?;
     warn_about(&source.file, kept.exact.case.warnings());
     let missing = missing.filter(|_| kept.file.as_ref().is_some_and(|it| it.origin.is_some()));
-    let missing = missing.map(|why| format!("{why}, so it runs with the settings that it was kept with"));
+    let missing = missing.map(|why| {
+        format!("{why}, so it runs with the settings that it was kept with; correct its line `origin`")
+    });
     warn_about(&source.file, missing.as_slice());
     let Some(expect) = &kept.exact.expect else {
         let problem = Problem::new("expect", "the expected result is missing")
@@ -133,10 +135,12 @@ impl Judge<'_> {
         if !self.kept.is_failure() {
             return Ok(passed);
         }
-        let followed = match &self.kept.followed[..] {
-            [] => String::new(),
-            paths => format!("; it follows its scenario in {}", paths.join(", ")),
+        let list = |start: &str, items: &[String]| {
+            if items.is_empty() { String::new() } else { format!("; {start} {}", items.join(", ")) }
         };
+        let set = self.kept.file.as_ref().and_then(|it| it.origin.as_ref()).map_or(&[][..], |it| &it.set);
+        let followed =
+            list("it follows its scenario in", &self.kept.followed) + &list("its `origin` sets", set);
         match self.test() {
             Tested::Exact if followed.is_empty() => Err(self.page(
                 exact,

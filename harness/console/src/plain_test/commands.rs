@@ -20,7 +20,8 @@ use crate::{kept, plan_file, seeds};
 const USAGE: &str = "a test with `stormglass-sim` knows these commands, and one with `stormglass` knows all:
   replay PLAN|SCENARIO [--seed SEED] [--trace] [--shrink [--effort EFFORT]]
   keep PLAN|SCENARIO [--seed SEED] [--name NAME] [--effort EFFORT]
-  keep --renew [FILE] [--effort EFFORT]";
+  keep --renew [FILE] [--effort EFFORT]
+  run --kept";
 
 #[derive(Debug, Default, PartialEq)]
 struct Arguments {

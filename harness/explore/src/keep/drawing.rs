@@ -20,6 +20,9 @@ use crate::prepare::{Trial, check_plan};
 /// Repeated faults have ids from here on, above those that a nemesis draws and below those of written faults.
 const REPEATED_IDS: u64 = 900_000;
 
+/// Most seeds have only some kinds of faults. If a failure needs few, this many are drawn in search of one that has them all.
+const TRIES: u64 = 8;
+
 /// Which plan of a form.
 #[derive(Clone, Copy, Debug)]
 pub(super) struct Variant {
@@ -132,8 +135,14 @@ impl Ground {
     fn seed_with(&self, kinds: &[OpenKind], seed: Seed) -> Result<Trial, Problem> {
         let scenario =
             self.scenario.as_ref().ok_or_else(|| Problem::new("seeds-with", "the scenario is missing"))?;
-        let (mut drawn, exact, needed) =
-            (scenario.draw(&scenario.source, seed)?, self.plan(), self.exact.assumptions());
+        let has_all = |it: &Trial| {
+            kinds.iter().all(|&kind| it.plan.faults.iter().any(|fault| fault.inject.kind() == kind))
+        };
+        let draw = |later: u64| scenario.draw(&scenario.source, Seed(seed.0 + later));
+        let tries = if kinds.len() <= 3 { TRIES } else { 0 };
+        let mut drawn =
+            (0..tries).filter_map(|later| draw(later).ok()).find(has_all).map_or_else(|| draw(0), Ok)?;
+        let (exact, needed) = (self.plan(), self.exact.assumptions());
         let mut plan =
             drawn.without(&Vec::from_iter(drawn.unpromised().into_iter().filter(|it| !needed.contains(it))));
         plan.faults.retain(|it| {

@@ -22,6 +22,8 @@ pub(super) enum FormName {
     Nearby,
     Points,
     Storm,
+    /// Seeds of the scenario with the kinds of faults of the exact plan.
+    Seeds,
 }
 
 /// What the runs of one form showed when it was kept.
@@ -64,16 +66,16 @@ pub(super) fn miss(forms: &[Measured]) -> f64 {
 }
 
 /// Chooses the runs of tests. Each form gets work in proportion to the failures that it finds with that work, because an edit can disarm any
-/// single one. `seed` is the work of a seed of the scenario.
+/// single one. `seed` is the work of a seed of the scenario. The runs that a form has already stay.
 pub(super) fn choose_runs(forms: &mut [Measured], seed: u64, is_costly: bool) {
     let has_failed = forms.iter().any(|it| it.failed > Some(0));
     for it in forms.iter_mut() {
-        it.runs = match (is_costly, has_failed) {
+        it.runs = it.runs.max(match (is_costly, has_failed) {
             (true, true) => u32::from(it.failed > Some(0) && it.form != FormName::Nearby),
             (true, false) => 3,
-            (false, true) => 4,
-            (false, false) => (10 * seed / it.cost).clamp(4, 100) as u32,
-        };
+            (false, true) => (seed / it.cost).clamp(8, 32) as u32,
+            (false, false) => (10 * seed / it.cost).clamp(8, 100) as u32,
+        });
     }
     let needs_more = |forms: &[Measured]| {
         let expected: f64 = forms.iter().map(|it| f64::from(it.runs) * it.rate(it.measured)).sum();
@@ -113,7 +115,7 @@ pub(super) fn forecast(forms: &[Measured]) -> String {
             chance(miss(forms))
         ),
         None => format!(
-            "it no longer fails, so its failures could not be counted; tests make {runs} runs around it"
+            "no run has failed, so its bug is taken to be fixed; tests make {runs} runs around it, with an unknown chance of a miss"
         ),
     }
 }
@@ -174,7 +176,7 @@ impl Evidence {
             None => is_rare.then(|| "its situation is too rare".to_owned()),
         };
         let then =
-            then.map_or("was renewed after its fix".to_owned(), |failures| format!("{failures} when kept"));
+            then.map_or("did not fail when renewed".to_owned(), |failures| format!("{failures} when kept"));
         Evidence {
             counts: format!("{then}; now 0 of {total}, and its situation occurred in {occurred}"),
             stale,

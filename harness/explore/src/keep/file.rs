@@ -104,7 +104,7 @@ impl KeptFile {
             let at = |key: &str, what: &str| Problem::new(format!("kept.tests.forms[{index}].{key}"), what);
             if self.tests.forms[..index].iter().any(|earlier| earlier.form == it.form) {
                 return Some(at("form", "this form is listed twice"));
-            } else if it.form != FormName::Nearby && self.form(it.form).is_none() {
+            } else if matches!(it.form, FormName::Points | FormName::Storm) && self.form(it.form).is_none() {
                 return Some(at("form", "the file has no table for this form"));
             } else if it.runs > RUNS {
                 return Some(at("runs", "these are too many runs").expected(format!("at most {RUNS}")));
@@ -121,7 +121,7 @@ impl KeptFile {
 
     pub(super) const fn form(&self, name: FormName) -> Option<&Form> {
         match name {
-            FormName::Nearby => None,
+            FormName::Nearby | FormName::Seeds => None,
             FormName::Points => self.points.as_ref(),
             FormName::Storm => self.storm.as_ref(),
         }
@@ -129,7 +129,7 @@ impl KeptFile {
 
     pub(super) fn set_form(&mut self, name: FormName, form: Form) {
         match name {
-            FormName::Nearby => {}
+            FormName::Nearby | FormName::Seeds => {}
             FormName::Points => self.points = Some(form),
             FormName::Storm => self.storm = Some(form),
         }

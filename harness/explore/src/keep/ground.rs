@@ -4,10 +4,13 @@ use stormglass_core::internal::CheckFacts;
 use stormglass_core::random::Ratio;
 use stormglass_core::time::{Duration, Time};
 use stormglass_plan::fault::Target;
+use stormglass_plan::kind::OpenKind;
 use stormglass_plan::plan::{OpenPlan, OpenPlannedFault};
 use stormglass_plan::scenario::OpenScenario;
 use stormglass_subject::judge::{AVAILABILITY, WITHIN_BOUNDS};
 
+use super::evidence::FormName;
+use super::file::KeptFile;
 use super::form::Form;
 use crate::prepare::{PlanSource, Prepared, Trial};
 use crate::run::copies::first_planned;
@@ -131,6 +134,31 @@ impl Ground {
             }
         }
         true
+    }
+
+    /// Seeds of the scenario that keep only the drawn faults of the kinds which the exact plan has.
+    pub(super) fn seeds(&self) -> Option<Form> {
+        let is_needed = |kind: &OpenKind| {
+            self.plan().faults.iter().any(|it| it.timed().is_none() && it.inject.kind() == *kind)
+        };
+        let kinds = OpenKind::ALL.iter().copied().filter(is_needed).collect();
+        self.scenario().map(|_| Form { seeds_with: Some(kinds), ..Form::default() })
+    }
+
+    /// A form of a file. Two of them follow from the exact plan, so they are not stored.
+    pub(super) fn form(&self, file: &KeptFile, name: FormName) -> Option<Form> {
+        match name {
+            FormName::Nearby => self.nearby(),
+            FormName::Seeds => self.seeds(),
+            FormName::Points | FormName::Storm => file.form(name).cloned(),
+        }
+    }
+
+    /// No storm ends before this time. One that fits into a few milliseconds would be disarmed by a slower start, or by one more wait.
+    pub(super) fn earliest_end(&self) -> Time {
+        self.scenario()
+            .filter(|_| !self.is_costly())
+            .map_or(Time::ZERO, |it| Time::ZERO + it.phases.warm_up + it.phases.chaos / 8)
     }
 
     /// The exact plan with slack; `None` if that could accuse correct code.

@@ -24,6 +24,7 @@ const fn budget(form: FormName, is_costly: bool) -> (u64, u64) {
     match (form, is_costly) {
         (FormName::Points, false) => (200, 100),
         (FormName::Storm, false) => (1500, 300),
+        (FormName::Seeds, _) => (0, 200),
         (FormName::Nearby, false) => (0, 20),
         (FormName::Points, true) => (24, 14),
         (FormName::Storm, true) => (24, 18),
@@ -31,6 +32,8 @@ const fn budget(form: FormName, is_costly: bool) -> (u64, u64) {
     }
 }
 
+/// Tuned forms fit the present sizes and speeds of the system. So tests also run at least this many seeds of its scenario, unless it is costly.
+const WIDE_RUNS: u32 = 24;
 /// The work of a seed is the mean of this many.
 const SEEDS: u64 = 12;
 /// Renewing makes a form slower by these factors, per mille, until its situation occurs again.
@@ -97,15 +100,19 @@ impl Kept {
             tests: Tests { runs_per_boot: None, forms: Vec::new() },
         };
         let mut fails_on_all_boots = false;
-        for name in [FormName::Points, FormName::Storm, FormName::Nearby] {
-            let mut first = match name {
-                FormName::Points if ground.freedom() == Freedom::Steps => rewriting::forms(ground, &run),
-                FormName::Points => Vec::new(),
-                FormName::Storm => storms::forms(ground, &run),
-                FormName::Nearby => {
-                    Vec::from_iter(ground.nearby().filter(|_| !is_costly || !fails_on_all_boots))
-                }
-            };
+        for name in [FormName::Points, FormName::Storm, FormName::Nearby, FormName::Seeds] {
+            let mut first =
+                match name {
+                    FormName::Points if ground.freedom() == Freedom::Steps => rewriting::forms(ground, &run),
+                    FormName::Points => Vec::new(),
+                    FormName::Storm => storms::forms(ground, &run),
+                    FormName::Seeds => Vec::from_iter(ground.seeds().filter(|_| {
+                        !is_costly && file.storm.as_ref().is_none_or(|it| it.seeds_with.is_none())
+                    })),
+                    FormName::Nearby => {
+                        Vec::from_iter(ground.nearby().filter(|_| !is_costly || !fails_on_all_boots))
+                    }
+                };
             first.retain(|it| is_safe || it.seeds_with.is_some());
             // If one form is good, the others are only a reserve.
             let is_reserve = file.tests.forms.iter().any(|it| is_good(it, seed, is_costly));
@@ -122,7 +129,8 @@ impl Kept {
             fails_on_all_boots |= (0..BOOTS)
                 .all(|boot| samples.iter().any(|it| it.has_failed && it.variant.boot % BOOTS == boot));
             let measured = measured(name, &samples, &run.facts);
-            file.tests.forms.push(Measured { failed: measured.failed.filter(|_| fails), ..measured });
+            let runs = if form.seeds_with.is_some() && !is_costly { WIDE_RUNS } else { 0 };
+            file.tests.forms.push(Measured { runs, failed: measured.failed.filter(|_| fails), ..measured });
             file.set_form(name, form);
         }
         evidence::choose_runs(&mut file.tests.forms, seed, is_costly);
@@ -141,17 +149,24 @@ impl Kept {
             return self.make_forms(tuning);
         };
         let mut runner = Runner::new(ground, tuning.jobs);
-        let seed = runner.run(&ground.exact).work;
+        let exact = runner.run(&ground.exact);
+        let (seed, is_costly) = (work_of_seed(&mut runner, &exact), ground.is_costly());
         let mut tuner = Tuner { runner, symptom: None, seed, runs: 0, watch: tuning.watch };
+        // What has made the forms stale may also hide the bug from them.
+        if let Some(form) = ground.seeds() {
+            let samples = tuner.sample(&form, tuning.effort.of(seed * if is_costly { 60 } else { 300 }));
+            if let Some(failed) = failure(ground, &form, FormName::Seeds, &samples) {
+                return Ok(Renewed::Fails(failed));
+            }
+        }
         let mut fitting = Vec::new();
         for it in file.tests.forms.clone() {
-            let Some(old) = file.form(it.form).cloned().or_else(|| ground.nearby()) else { continue };
+            let Some(old) = ground.form(&file, it.form) else { continue };
             let can_change = it.form != FormName::Nearby && old.seeds_with.is_none();
             for &factor in &SLOWER[..if can_change { SLOWER.len() } else { 1 }] {
                 let mut form = old.clone();
                 form.scale(Default::default(), factor);
-                let samples =
-                    tuner.sample(&form, tuning.effort.of(seed * if ground.is_costly() { 3 } else { 400 }));
+                let samples = tuner.sample(&form, tuning.effort.of(seed * if is_costly { 3 } else { 30 }));
                 if let Some(failed) = failure(ground, &form, it.form, &samples) {
                     return Ok(Renewed::Fails(failed));
                 }
@@ -160,18 +175,20 @@ impl Kept {
                     && occurred * it.measured as usize * 4 >= it.occurred as usize * samples.len() * 3
                 {
                     file.set_form(it.form, form);
-                    // The failures were counted for other times.
-                    fitting.extend((it.failed != Some(0)).then_some(Measured { failed: None, ..it }));
+                    let cost = measured(it.form, &samples, &exact.facts).cost;
+                    fitting.push(Measured { cost, ..it });
                     break;
                 }
             }
         }
-        if fitting.is_empty() || evidence::is_fragile(&file.tests.forms) {
+        evidence::choose_runs(&mut fitting, seed, is_costly);
+        if evidence::is_fragile(&fitting) || self.has_outdated_premise() {
             let problem =
                 Problem::new("", "it no longer fails, and no form of it reaches its situation often enough");
             return Err(problem.help("renew it while the fix is reverted; or delete the file, if the fix has made that situation impossible"));
         }
-        file.tests.forms = fitting;
+        // The failures were counted for other times.
+        file.tests.forms = fitting.into_iter().map(|it| Measured { failed: None, ..it }).collect();
         file.follows = file.follows.map(|old| ground.scenario().map_or(old, settings::checksums));
         written(&file, tuning)
     }

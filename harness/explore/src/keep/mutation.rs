@@ -15,6 +15,7 @@ use stormglass_plan::trigger::Trigger;
 
 use super::form::{Form, REPETITIONS, Repeated, has_fixed_length, is_bounded, scaled};
 use super::ground::Ground;
+use super::storms::ROUNDS;
 use crate::prepare::gentler::loses_power;
 
 /// How many seeds of the scenario are drawn. They do not run.
@@ -107,6 +108,7 @@ impl<'m> Mutator<'m> {
         };
         let (first, span) =
             (timeline.warm_up.max(start), scaled(self.ground.span(), draws.between(500, 1500)).rough());
+        let span = span.max(self.ground.earliest_end().max(first).since(first));
         draws.shuffle(&mut short.repeated);
         short.repeated.truncate(draws.between(1, 4) as usize);
         for it in &mut short.repeated {
@@ -117,10 +119,8 @@ impl<'m> Mutator<'m> {
             it.lasts = it.lasts.min(span);
             (it.at, it.every, it.random) = (first, (span / draws.between(2, 24)).rough().max(it.lasts), true);
         }
-        match shorten(&mut short, first + span) {
-            Some(()) if self.is_usual(&short) => short,
-            _ => form.clone(),
-        }
+        shorten(&mut short, first + span);
+        if self.is_usual(&short) { short } else { form.clone() }
     }
 
     fn change(&self, form: &mut Form, draws: &mut Draws) -> Option<()> {
@@ -135,14 +135,16 @@ impl<'m> Mutator<'m> {
         match draws.below(19) {
             16 if count > 3 => form.repeated.retain(|_| draws.below(2) == 0),
             17 if form.workload.is_some() && form.faults.is_empty() => {
-                shorten(form, start + (span / 2).rough())?
+                shorten(form, self.ground.earliest_end().max(start + (span / 2).rough()))?
             }
             0 => form.network = Some(seed?.network.clone()),
             1 => form.disk = Some(seed?.disk.clone()),
             2 if form.workload.is_some() && !self.ground.is_costly() => {
                 form.clients = Some(seed?.cluster.clients().count() as u32);
             }
-            2 | 3 if span < self.ground.span() * 12 => {
+            2 | 3
+                if span < (self.ground.span() * 12).max(self.ground.earliest_end().since(Time::ZERO) * 4) =>
+            {
                 let at = if is_storm { timeline.chaos } else { start + scaled(span, draws.below(1001)) };
                 form.insert(at, scaled(span, factor / if is_storm { 2 } else { 8 }).rough());
             }
@@ -181,7 +183,7 @@ impl<'m> Mutator<'m> {
                 .kinds
                 .get(&kind)
                 .map_or(0, |it| it.count)
-                .max(4 * self.ground.plan().faults.len() as u64)
+                .max(ROUNDS.1 * self.ground.plan().faults.len() as u64)
                 .min(REPETITIONS);
             form.repeated.iter().filter(|it| it.inject.kind() == kind).map(rounds).sum::<u64>() <= most
         };

@@ -11,6 +11,9 @@ use stormglass_plan::plan::OpenPlan;
 use stormglass_plan::scenario::OpenScenario;
 use toml::{Table, Value};
 
+/// The written faults. They do not replace those of the plan.
+pub(super) const FAULTS: &str = "fault";
+
 /// The checksums, in tables that are nested like the settings.
 pub(super) fn checksums(scenario: &OpenScenario) -> Table {
     settings(scenario).iter().map(|(key, value)| (key.clone(), checksum(value))).collect()
@@ -35,6 +38,7 @@ pub(super) fn follow(plan: &mut OpenPlan, scenario: &OpenScenario, then: &Table)
     if has_changed("availability") {
         plan.availability.clone_from(&scenario.availability);
     }
+    has_changed(FAULTS);
     if has_changed("budget") {
         plan.budget = scenario.budget;
     }
@@ -60,6 +64,7 @@ fn settings(scenario: &OpenScenario) -> Table {
         ("availability", Value::try_from(&scenario.availability).ok()),
         ("budget", (!scenario.budget.is_declared()).then_some(true.into())),
         ("versions", Value::try_from(&scenario.changes.versions).ok()),
+        (FAULTS, Value::try_from(&scenario.faults).ok().filter(|_| !scenario.faults.is_empty())),
         ("atomic-write", scenario.disk.atomic_write.map(Value::from)),
     ];
     let is_set = |value: &Value| !value.as_table().is_some_and(Table::is_empty);

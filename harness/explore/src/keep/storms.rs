@@ -5,7 +5,7 @@ use stormglass_core::system::Role;
 use stormglass_core::time::{Duration, Time};
 use stormglass_plan::fault::Target;
 use stormglass_plan::internal::points::{Point, nodes_of};
-use stormglass_plan::kind::OpenKind;
+
 use stormglass_plan::plan::{OpenPlannedFault, Timeline};
 use stormglass_plan::trigger::{NodeEvent, Stage, Trigger};
 
@@ -14,8 +14,8 @@ use super::ground::{Freedom, Ground, STRETCH};
 use super::rewriting::named_event;
 use super::runner::Outcome;
 
-/// How often a first storm repeats the faults of the failure.
-const ROUNDS: u64 = 3;
+/// How often a first storm repeats the faults of the failure, at least and at most.
+pub(super) const ROUNDS: (u64, u64) = (3, 8);
 
 /// The storms, the most promising one first. Written faults are never repeated, so their storm is their scenario.
 pub(super) fn forms(ground: &Ground, run: &Outcome) -> Vec<Form> {
@@ -25,21 +25,14 @@ pub(super) fn forms(ground: &Ground, run: &Outcome) -> Vec<Form> {
         forms.retain(|form| ground.unvaried(form).is_ok());
     }
     if let Some(scenario) =
-        ground.scenario().filter(|_| forms.is_empty() || !ground.is_costly() || ground.has_premise())
+        ground.scenario().filter(|_| forms.is_empty() || ground.is_costly() && ground.has_premise())
     {
-        let drawn = ground.plan().faults.iter().filter(|it| it.timed().is_none());
-        let needed = OpenKind::ALL
-            .iter()
-            .copied()
-            .filter(|&kind| drawn.clone().any(|it| it.inject.kind() == kind))
-            .collect();
+        forms.extend(ground.seeds());
         let all = scenario
             .nemesis
             .as_ref()
             .map(|it| it.faults.clone().unwrap_or_else(|| it.profile.all_kinds().collect()));
-        forms.extend(
-            [needed].into_iter().chain(all).map(|kinds| Form { seeds_with: Some(kinds), ..Form::default() }),
-        );
+        forms.extend(all.map(|kinds| Form { seeds_with: Some(kinds), ..Form::default() }));
     }
     if ground.is_costly() && ground.has_premise() {
         // The user has aimed the written faults, and there are too few runs to find better ones.
@@ -55,7 +48,8 @@ fn storm(ground: &Ground, run: &Outcome, random: bool) -> Form {
     let last = run.faults.iter().map(|it| it.until.unwrap_or(run.ended)).fold(first, Time::max);
     let every =
         (last.since(first) + (ground.span() / 3).max(Duration::from_secs(ground.is_costly().into()))).rough();
-    let heal = (first + every * ROUNDS).max(plan.timeline.heal);
+    let heal = (first + every * ROUNDS.0).max(plan.timeline.heal).max(ground.earliest_end());
+    let every = every.max((heal.since(first) / ROUNDS.1).rough());
     let mut form = Form { slack: (every / 4).rough(), stretch: Some(STRETCH), ..Form::default() };
 
     // A failure that showed while the faults lasted needs no later phases.

@@ -12,9 +12,10 @@ use super::drawing::{Variant, checked};
 use super::evidence::{Evidence, FormName};
 use super::file::{KeptFile, inside};
 use super::form::Form;
-use super::ground::Ground;
+use super::ground::{Freedom, Ground};
 use super::runner::Runner;
 use super::settings;
+use super::situation::{Fact, Facts};
 use crate::case::Case;
 use crate::names::PANIC;
 use crate::prepare::{PlanSource, Prepared, Saved, Trial};
@@ -41,7 +42,7 @@ pub struct Kept {
 
 /// The result of the runs of a kept failure.
 pub enum Tested {
-    /// The exact plan fails.
+    /// The exact plan fails, or no run can be decided.
     Exact,
     /// Another one does.
     Variant(FailedRun),
@@ -72,7 +73,7 @@ impl Kept {
             .and_then(Case::plans)
             .map(|it| it.0)
             .filter(|it| it.setup.subject.name() == subject.name());
-        let (exact, followed) = match scenario.zip(file.as_ref().and_then(|it| it.follows.as_ref())) {
+        let (exact, mut followed) = match scenario.zip(file.as_ref().and_then(|it| it.follows.as_ref())) {
             Some((scenario, checksums)) => catch_panic(|| following(source, scenario, checksums))
                 .unwrap_or_else(|panic| {
                     Err(source.diagnose(&panic.problem("before the first run")).into())
@@ -101,6 +102,11 @@ impl Kept {
             let result = ground.as_ref().ok_or_else(no_check).and_then(|ground| read_forms(file, ground));
             result.map_err(|problem| source.diagnose(&problem))?;
         }
+        // New settings together with old faults would be a scenario that the user never had.
+        let needs_faults = ground
+            .as_ref()
+            .is_some_and(|it| it.freedom() == Freedom::None || it.has_written_faults() && followed.len() > 1);
+        followed.retain(|it| it != settings::FAULTS || needs_faults);
         let follows = scenario.is_some() && file.as_ref().is_some_and(|it| it.follows.is_some());
         Ok(Kept { exact, follows, followed, file, ground })
     }
@@ -138,6 +144,12 @@ impl Kept {
             && keys.all(|key| own.params.get(key) == drawn.params.get(key))
     }
 
+    /// Whether the user has changed the written faults on which its check relies. The exact plan could then accuse correct code.
+    #[must_use]
+    pub fn has_outdated_premise(&self) -> bool {
+        self.followed.iter().any(|it| it == settings::FAULTS)
+    }
+
     /// Whether it is the plan of one failure, which can have forms.
     #[must_use]
     pub const fn is_failure(&self) -> bool {
@@ -151,10 +163,15 @@ impl Kept {
             return self.test_nearby();
         };
         let mut runner = Runner::new(ground, 1);
-        if runner.run(&ground.exact).symptom.is_some() {
+        let exact = (!self.has_outdated_premise()).then(|| runner.run(&ground.exact));
+        if exact.as_ref().is_some_and(|it| it.symptom.is_some()) {
             return Tested::Exact;
         }
-        let (forms, nearby) = (&file.tests.forms, ground.nearby());
+        let forms = &file.tests.forms;
+        let drawn_from =
+            Vec::from_iter(forms.iter().map(|it| {
+                ground.form(file, it.form).filter(|it| exact.is_some() || it.seeds_with.is_some())
+            }));
         let mut order = Vec::from_iter(
             (0..forms.len()).flat_map(|index| (0..forms[index].runs).map(move |run| (index, u64::from(run)))),
         );
@@ -165,10 +182,8 @@ impl Kept {
                 forms[index].form,
                 file.tests.runs_per_boot.map_or(0, |runs| (number + 1) / u64::from(runs.get())),
             );
-            let trial = file
-                .form(name)
-                .or(nearby.as_ref())
-                .and_then(|form| ground.draw(form, Variant { number, boot }).ok());
+            let trial =
+                drawn_from[index].as_ref().and_then(|form| ground.draw(form, Variant { number, boot }).ok());
             let outcome = trial.as_ref().map(|trial| runner.run(trial)).unwrap_or_default();
             if let Some(trial) =
                 trial.filter(|trial| outcome.symptom.is_some() && needs_its_bug(trial, &mut runner))
@@ -177,7 +192,11 @@ impl Kept {
             }
             facts[index].push(outcome.facts);
         }
-        Tested::Passed(Evidence::of(forms, &facts))
+        let is_undecided = |facts: &Facts| !facts.contains(&Fact::Decided);
+        match exact.is_some_and(|it| is_undecided(&it.facts)) && facts.iter().flatten().all(is_undecided) {
+            true => Tested::Exact,
+            false => Tested::Passed(Evidence::of(forms, &facts)),
+        }
     }
 
     /// The nearby form of a file with only a plan. Its minimizer may have removed written faults, and only the scenario can tell.
@@ -230,6 +249,7 @@ impl FailedRun {
         let name = match form {
             FormName::Nearby => format!("nearby run {}", run + 1),
             FormName::Points => format!("run {} at its points and roles", run + 1),
+            FormName::Seeds => format!("run {} of its scenario", run + 1),
             FormName::Storm => format!("run {} of its narrow storm", run + 1),
         };
         let Trial { mut setup, system, plan, closed, .. } = trial;

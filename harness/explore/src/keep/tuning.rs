@@ -158,6 +158,7 @@ impl Tuner<'_> {
     /// Runs a form until it has failed often enough to know its rate, or until it has had this much work.
     pub(super) fn sample(&mut self, form: &Form, budget: u64) -> Vec<Sample> {
         let (batch, enough) = if self.runner.ground.is_costly() { (BOOTS, 6) } else { (BATCH, 30) };
+        let enough = if self.symptom.is_some() { enough } else { 1 };
         let (mut samples, mut work, mut failed) = (Vec::new(), 0, 0);
         while samples.is_empty()
             || work < budget && failed < enough && samples.len() < 20_000 && (self.watch)(self.runs)

@@ -12,6 +12,7 @@ mod one_message;
 mod orphans;
 #[cfg(all(target_os = "linux", target_env = "gnu"))]
 mod outside;
+mod kept;
 mod premise;
 mod scripted;
 mod stumbling;

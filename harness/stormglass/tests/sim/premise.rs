@@ -68,5 +68,7 @@ fn a_minimized_assertion_passes_with_the_fix() {
         run(&[("STORMGLASS_DENY_STALE", "1")], false);
         run(&[("STORMGLASS_ARGS", "keep --renew")], true);
         run(&[("STORMGLASS_DENY_STALE", "1")], true);
+        std::fs::rename(&kept, kept.with_extension("renamed")).unwrap();
+        assert_contains(&run(&[("STORMGLASS_DENY_STALE", "1")], false), &["NOT RUN"]);
     }
 }
