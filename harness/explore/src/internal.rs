@@ -1,6 +1,5 @@
 //! What only the crates of Stormglass share. Nothing here is promised to other programs.
 
-use std::collections::BTreeMap;
 use std::ops::ControlFlow;
 
 use stormglass_plan::problem::Problem;
@@ -13,21 +12,10 @@ pub use crate::identity::Identity;
 pub use crate::judging::evidence::{ASSERTIONS, FAILOVER, REQUESTS, each_bound};
 pub use crate::keep::{Evidence, FailedRun, Kept, KeptFile, Origin, Renewed, Tested, Tuning, Written};
 pub use crate::prepare::Plans;
+pub use crate::real_files::RealFiles;
 use crate::report::Report;
 use crate::run::panics::catch_panic;
 use crate::sweep::Sweep;
-
-/// The real files that the runs of a system read. A seed means the same only while they stay the same.
-pub trait RealFiles: Sync {
-    /// Adds the files that runs of this process have read, each with its checksum.
-    fn add_read(&self, files: &mut BTreeMap<String, String>);
-
-    /// Whether one of these files differs now.
-    fn have_changed(&self, files: &BTreeMap<String, String>) -> bool;
-
-    /// Describes the first file that has changed between two runs of this process. Runs that read it are undecided.
-    fn noticed_change(&self) -> Option<String>;
-}
 
 /// Runs code of the user. Its panic is not printed.
 ///

@@ -20,6 +20,7 @@ pub mod report;
 mod pattern;
 mod identity;
 mod host_names;
+mod real_files;
 mod prepare;
 mod run;
 mod judging;

@@ -18,8 +18,8 @@ use stormglass_plan::workload::Operations;
 use stormglass_subject::{AnySystem, CheckInfo, Migrations};
 
 use crate::case::Case;
-use crate::internal::RealFiles;
 use crate::prepare::{Prepared, Saved};
+use crate::real_files::RealFiles;
 use crate::run::panics::catch_panic;
 
 pub use crate::compat::subject::*;

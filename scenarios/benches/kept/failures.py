@@ -6,11 +6,12 @@ import re
 import resource
 import shutil
 import subprocess
-import tomllib
 from collections.abc import Callable
 from dataclasses import dataclass, field
 from pathlib import Path
 from typing import Any, Protocol
+
+import tomllib
 
 Settings = dict[str, Any]
 

@@ -36,7 +36,10 @@ SERVERS: dict[str, tuple[Settings, str]] = {
     "consul/bug-stale-reads": ({"client.command": ["python3", "client.py", "{consul.ips}", "{index}", "consistent"]}, "storm"),
     "etcd/bug-lock-without-fencing": ({"client.env.FENCING": "on"}, "lock"),
     "postgres/bug-asynchronous-standby": ({POSTGRES: "synchronous_standby_names = '*'"}, "failover"),
-    "zookeeper/bug-read-without-sync": ({"client.command": ["python3", "client.py", "{zookeeper.ips}", "{index}", "write"]}, "storm"),
+    "zookeeper/bug-read-without-sync": (
+        {"client.command": ["python3", "client.py", "{zookeeper.ips}", "{index}", "write"]},
+        "storm",
+    ),
     "etcd/known-lost-write": ({"program.etcd.packages": ["debian:etcd-server"]}, ""),
     "postgres/bug-fsync-off": ({POSTGRES: "fsync = on"}, "storm"),
 }
@@ -66,10 +69,14 @@ def planted(command: str, name: str, timers: Callable[[list[str]], list[list[Tim
 
     def edits(plan: Settings) -> list[Settings]:
         listed = map(json.loads, run([command, "list", "settings", plan["system"], "--json"], ROOT).text.splitlines())
-        values = {it["name"]: it["default"] for it in listed if it["type"] == "Duration" and it["default"] and "." not in it["name"]}
+        values = {
+            it["name"]: it["default"] for it in listed if it["type"] == "Duration" and it["default"] and "." not in it["name"]
+        }
         spans = {key: milliseconds(plan.get("params", {}).get(key, default)) for key, default in values.items()}
         chosen = timers([key for key, span in spans.items() if span])
-        return [{f"params.{key}": f"{round((spans[key] * factor + more) * 1000)}us" for key, factor, more in edit} for edit in chosen]
+        return [
+            {f"params.{key}": f"{round((spans[key] * factor + more) * 1000)}us" for key, factor, more in edit} for edit in chosen
+        ]
 
     return OfScenario(name, command, str(ROOT / f"scenarios/{name}.toml"), edits)
 
@@ -94,7 +101,9 @@ def store(command: str, bug: str) -> Failure:
     def started(file: str, argument: str) -> Settings:
         return {"program.store.command": ["/usr/bin/python3", "-IS", f"/project/{file}", argument]}
 
-    return OfScenario(bug, command, "store.toml", lambda _: [started("pieces.py", bug)], started("server.py", "none"), files=files)
+    return OfScenario(
+        bug, command, "store.toml", lambda _: [started("pieces.py", bug)], started("server.py", "none"), files=files
+    )
 
 
 def server(command: str, name: str) -> Failure:
@@ -115,7 +124,10 @@ def failures(group: str, command: str, test: Callable[[], str]) -> list[Failure]
         return [planted(command, f"{system}/{files[len(files) // 2].stem}", other_timers) for system, files in bugs.items()]
     if group == "raft":
         return [planted(command, f"raft/bug-{bug}", lambda _: [[timer] for timer in RAFT_TIMERS]) for bug in RAFT]
-    return [*(store(command, bug) for bug in ["early", "timer", "in-place", "unlocked"]), *(server(command, it) for it in SERVERS)]
+    return [
+        *(store(command, bug) for bug in ["early", "timer", "in-place", "unlocked"]),
+        *(server(command, it) for it in SERVERS),
+    ]
 
 
 def measure(group: str, chosen: list[Failure], folder: Path) -> None:

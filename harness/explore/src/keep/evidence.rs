@@ -151,17 +151,10 @@ impl Evidence {
         };
         let (total, occurred): (usize, u32) = (runs.iter().map(Vec::len).sum(), all().map(count).sum());
         let then = failures(forms);
-        let is_rare = match then {
-            Some(_) => {
-                let now: f64 = all().map(|it| it.0.miss(it.0.occurred, count(it))).product();
-                now > DOUBT && now * now > miss(forms)
-            }
-            None => {
-                let expected =
-                    |it: &Measured| f64::from(it.runs) * f64::from(it.occurred) / f64::from(it.measured);
-                f64::from(occurred) * 4.0 <= forms.iter().map(expected).sum()
-            }
-        };
+        let expected = |it: &Measured| f64::from(it.runs) * f64::from(it.occurred) / f64::from(it.measured);
+        let now: f64 = all().map(|it| it.0.miss(it.0.occurred, count(it))).product();
+        let is_rare = f64::from(occurred) * 2.0 <= forms.iter().map(expected).sum()
+            || then.is_some() && now > DOUBT && now * now > miss(forms);
         let lacking = |fact: &Fact| {
             let needing = all().filter(|(form, _)| form.situation.contains(fact)).flat_map(|(_, runs)| runs);
             needing.filter(|facts| !facts.contains(fact)).count()

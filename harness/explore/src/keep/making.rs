@@ -26,7 +26,7 @@ const fn budget(form: FormName, is_costly: bool) -> (u64, u64) {
         (FormName::Storm, false) => (1500, 300),
         (FormName::Seeds, _) => (0, 200),
         (FormName::Nearby, false) => (0, 20),
-        (FormName::Points, true) => (24, 14),
+        (FormName::Points, true) => (36, 14),
         (FormName::Storm, true) => (24, 18),
         (FormName::Nearby, true) => (0, 6),
     }

@@ -135,7 +135,7 @@ impl<'m> Mutator<'m> {
         match draws.below(19) {
             16 if count > 3 => form.repeated.retain(|_| draws.below(2) == 0),
             17 if form.workload.is_some() && form.faults.is_empty() => {
-                shorten(form, self.ground.earliest_end().max(start + (span / 2).rough()))?
+                shorten(form, self.ground.earliest_end().max(start + (span / 2).rough()))?;
             }
             0 => form.network = Some(seed?.network.clone()),
             1 => form.disk = Some(seed?.disk.clone()),

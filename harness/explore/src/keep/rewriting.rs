@@ -4,7 +4,7 @@ use stormglass_core::id::NodeId;
 use stormglass_core::system::Role;
 use stormglass_core::time::{Duration, Time};
 use stormglass_files::plan_file::internal::OperationLine;
-use stormglass_plan::fault::Target;
+use stormglass_plan::fault::{OpenFault, Target};
 use stormglass_plan::internal::points::{Point, Reached, TargetNode, nodes_of, target_of};
 use stormglass_plan::plan::OpenPlannedFault;
 use stormglass_plan::trigger::{NodeChoice, NodeEvent, Stage, Trigger};
@@ -39,7 +39,34 @@ pub(super) fn forms(ground: &Ground, run: &Outcome) -> Vec<Form> {
             forms.push(form);
         }
     }
+    let inside: Vec<Form> = forms
+        .first()
+        .into_iter()
+        .flat_map(|first| (0..6).filter_map(|place| inside_operation(first, place)))
+        .collect();
+    forms.extend(inside.into_iter().filter(|form| ground.unvaried(form).is_ok()));
     forms
+}
+
+/// A crash during an operation may have to fall between two system calls, which no delay finds again. This form has it at the first sync of
+/// the operation, or after so many effects.
+fn inside_operation(form: &Form, effects: u32) -> Option<Form> {
+    let mut form = form.clone();
+    let is_inside = |it: &&mut OpenPlannedFault| {
+        matches!(
+            (&it.after, &it.inject),
+            (Some(Trigger::Step { kind: Stage::Invoked, .. }), OpenFault::Crash(_))
+        )
+    };
+    let fault = form.faults.iter_mut().rfind(is_inside)?;
+    let OpenFault::Crash(crash) = &mut fault.inject else { return None };
+    crash.after_effects = (effects > 0).then_some(effects);
+    fault.after = Some(if effects > 0 {
+        fault.after.take()?.delayed(Duration::ZERO)
+    } else {
+        Trigger::event(NodeEvent::UnsyncedWrite, 1)
+    });
+    Some(form)
 }
 
 struct Rewriter<'r> {

@@ -17,11 +17,16 @@ use super::runner::Outcome;
 /// How often a first storm repeats the faults of the failure, at least and at most.
 pub(super) const ROUNDS: (u64, u64) = (3, 8);
 
+/// The faults of the first storm of a costly system last at least this long, if drawn faults of their kind often do.
+const OUTAGE: Duration = Duration::from_secs(1);
+
 /// The storms, the most promising one first. Written faults are never repeated, so their storm is their scenario.
 pub(super) fn forms(ground: &Ground, run: &Outcome) -> Vec<Form> {
     let mut forms = Vec::new();
     if ground.freedom() == Freedom::Steps && !ground.has_written_faults() {
-        forms.extend([false, true].map(|random| storm(ground, run, random)));
+        // Minimizing leaves outages that one more retry outlasts. Other systems run seeds of their scenario for that.
+        forms.extend(ground.is_costly().then(|| storm(ground, run, false, OUTAGE)));
+        forms.extend([false, true].map(|random| storm(ground, run, random, Duration::ZERO)));
         forms.retain(|form| ground.unvaried(form).is_ok());
     }
     if let Some(scenario) =
@@ -42,12 +47,14 @@ pub(super) fn forms(ground: &Ground, run: &Outcome) -> Vec<Form> {
     forms
 }
 
-fn storm(ground: &Ground, run: &Outcome, random: bool) -> Form {
+fn storm(ground: &Ground, run: &Outcome, random: bool, shortest: Duration) -> Form {
     let (plan, phases) = (ground.plan(), ground.scenario().map(|it| it.phases));
     let first = run.faults.first().map_or(ground.start(), |it| it.at);
     let last = run.faults.iter().map(|it| it.until.unwrap_or(run.ended)).fold(first, Time::max);
-    let every =
-        (last.since(first) + (ground.span() / 3).max(Duration::from_secs(ground.is_costly().into()))).rough();
+    let every = (last.since(first)
+        + shortest
+        + (ground.span() / 3).max(Duration::from_secs(ground.is_costly().into())))
+    .rough();
     let heal = (first + every * ROUNDS.0).max(plan.timeline.heal).max(ground.earliest_end());
     let every = every.max((heal.since(first) / ROUNDS.1).rough());
     let mut form = Form { slack: (every / 4).rough(), stretch: Some(STRETCH), ..Form::default() };
@@ -91,6 +98,9 @@ fn storm(ground: &Ground, run: &Outcome, random: bool) -> Form {
         let (at, lasts) = (
             if fault.after.is_some() { fault.at } else { begun.at },
             fault.until.since(fault.at).rounded().min(every),
+        );
+        let lasts = lasts.max(
+            fault.inject.kind().lasts().map_or(Duration::ZERO, |(_, longest)| shortest.min(longest / 3)),
         );
         let at = Time::ZERO + at.since(Time::ZERO).rounded();
         form.repeated.push(Repeated { at, every, random, lasts, after: fault.after, inject: fault.inject });

@@ -26,6 +26,8 @@ use crate::subject::{Regression, Subject};
 const NEARBY_WORK: u64 = 500_000;
 const NEARBY_RUNS: (u64, u64) = (6, 200);
 
+const CLUSTER: &str = "cluster";
+
 /// A kept failure that is ready to run.
 pub struct Kept {
     /// Its exact plan, with the settings that it follows.
@@ -95,6 +97,9 @@ impl Kept {
             })
         });
         if let Some(file) = &mut file {
+            if followed.iter().any(|it| it == CLUSTER) {
+                file.storm.iter_mut().for_each(|storm| storm.clients = None);
+            }
             let no_check = || {
                 Problem::new("checks", "the forms of a kept failure need its one check")
                     .expected("the check that it has violated")
@@ -284,11 +289,24 @@ fn following(
     let mut closed = source.plan_with(&[subject.name()], &|op, path| subject.read_operation(op, path))?;
     let warnings = subject.migrations().apply_to_plan(&mut closed);
     let mut plan = closed.open().map_err(|problem| source.diagnose(&problem))?;
-    let followed = match &scenario.source {
+    let mut followed = match &scenario.source {
         PlanSource::Scenario(scenario, _) => settings::follow(&mut plan, scenario, checksums),
         PlanSource::Plan(..) => Vec::new(),
     };
-    let saved = Saved::of(subject, plan.into(), warnings).map_err(|problem| {
+    let mut saved = Saved::of(subject, plan.clone().into(), warnings.clone());
+    // A system that defines its own members may have got more of them.
+    if saved.is_err()
+        && let Ok(drawn) = scenario.draw(&scenario.source, Seed(0))
+    {
+        (plan.cluster, plan.topology) = (drawn.plan.cluster.clone(), drawn.plan.topology.clone());
+        if plan.problems().is_empty()
+            && let Ok(larger) = Saved::of(subject, plan.into(), warnings)
+        {
+            followed.push(CLUSTER.to_owned());
+            saved = Ok(larger);
+        }
+    }
+    let saved = saved.map_err(|problem| {
         let help = format!(
             "its scenario has changed {}; to keep the settings of this file, remove its line `follows`",
             followed.join(", ")

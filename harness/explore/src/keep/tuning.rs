@@ -107,7 +107,12 @@ impl Tuner<'_> {
         while work < budget && !is_enough(pool.get(best(&pool, -0.8))?) && (self.watch)(self.runs) {
             let (leader, hope) = (best(&pool, -0.5), best(&pool, 1.0));
             let is_lost = pool[leader].failed == 0 || pool[leader].form.seeds_with.is_some();
+            let mut untried =
+                (0..pool.len()).filter(|&index| is_costly && is_lost && work > 0 && pool[index].runs == 0);
             let mut choose = |place: u64| {
+                if let Some(index) = untried.next() {
+                    return (index, None);
+                }
                 if place < if is_lost { BATCH / 4 } else { BATCH / 2 }
                     && (!is_costly || place == 0 || pool[hope].runs == 0)
                 {

@@ -151,14 +151,14 @@ fn boots() {
 }
 
 #[test]
-fn a_kept_plan_that_ends_before_a_longer_promise_says_so() {
+fn a_kept_failure_whose_plan_ends_before_a_longer_promise_still_fails() {
     let folder = tempfile::tempdir().unwrap();
     let run = |variables: &[(&str, &str)]| printed("answers::boots", folder.path(), variables);
     let failure = run(&[("DYING", "1")]);
     let keep = failure.lines().find(|line| line.starts_with(" keep ")).expect(&failure);
     run(&[("DYING", "1"), ("STORMGLASS_ARGS", keep.split('\'').nth(1).unwrap())]);
     assert_contains(&run(&[("DYING", "1")]), &["It must pass now"]);
-    assert_contains(&run(&[("DYING", "1"), ("PATIENT", "1")]), &["recovers was NOT CHECKED"]);
+    assert_contains(&run(&[("DYING", "1"), ("PATIENT", "1")]), &["VIOLATED", "Its bug is not fixed"]);
     let mended = run(&[]);
     assert!(mended.contains("1 passed") && !mended.contains("warning"), "{mended}");
 }

@@ -14,7 +14,7 @@ fn millis(variable: &str) -> Duration {
     Duration::from_millis(std::env::var(variable).map_or(0, |value| value.parse().unwrap()))
 }
 
-/// With `BUG`, the counter answers before it saves. `START` and `BATCH` slow it down.
+/// With `BUG`, the counter answers before it saves. `START` and `BATCH` slow it down. `SPARE` adds an idle node.
 #[test]
 fn counter() {
     let (has_bug, start, batch) = (!millis("BUG").is_zero(), millis("START"), millis("BATCH"));
@@ -35,6 +35,9 @@ fn counter() {
             cx.reply(from, ids.len() as u64);
         }
     });
+    if !millis("SPARE").is_zero() {
+        sim.node(add_one);
+    }
     sim.client(async move |cx, round| assert_eq!(cx.call(server, round).await, round + 1));
     sim.scenario(|it| it.seeds(20));
     sim.run();
@@ -89,7 +92,7 @@ fn survives(test: &str, edits: &[(&str, &str)]) {
 
 #[test]
 fn a_much_slower_server_hides_nothing() {
-    survives("counter", &[("START", "700"), ("BATCH", "15")]);
+    survives("counter", &[("START", "700"), ("BATCH", "15"), ("SPARE", "1")]);
 }
 
 #[test]

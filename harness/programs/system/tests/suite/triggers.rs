@@ -55,7 +55,10 @@ fn a_fault_whose_event_does_not_happen_in_time_has_no_target() {
 #[test]
 fn a_wrong_trigger_is_reported_with_its_place() {
     for (after, what) in [
-        ("event = { kind = 'rename', name = 'a' }", "only a condition has a name"),
+        (
+            "event = { kind = 'rename', name = 'a' }",
+            "only `condition`, `role-change` and `acknowledged` have a name",
+        ),
         ("event = { kind = 'rename', nth = 0 }", "counted from 1"),
         ("event.kind = 'renamed'", "rename"),
     ] {
