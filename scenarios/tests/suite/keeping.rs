@@ -99,7 +99,12 @@ fn it_is_stale_without_its_situation_until_it_is_renewed() {
     let folder = kept_raft();
     edit(&folder, SCENARIO, "150ms", "9s");
     edit(&folder, SCENARIO, "300ms", "10s");
-    shows(&folder, "run --kept", 0, &["STALE", "situation occurred in 0", &format!("keep --renew {KEPT}")]);
+    shows(
+        &folder,
+        "run --kept",
+        0,
+        &["STALE", "does not show that its bug is fixed", &format!("keep --renew {KEPT}")],
+    );
     shows(&folder, "run --kept --format junit", 0, &["kept/mine::stale", "<skipped", "keep --renew"]);
     shows(&folder, "run --kept --format github", 0, &["::warning file=snapshots/regressions/mine.toml"]);
     shows(&folder, "run --kept --deny-stale --format junit", 3, &["<error"]);

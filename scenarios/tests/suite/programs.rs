@@ -127,8 +127,7 @@ fn minimizing_keeps_the_command_that_sets_a_program_up() {
         [program.mine]
         nodes = 1
         ready = "up"
-        never = ["broken"]
-        command = ["sh", "-c", "echo up; sleep 2; rm set-up || echo broken; sync; sleep 99"]
+        command = ["sh", "-c", "echo up; sleep 2; rm set-up || kill -SEGV $$; sync; sleep 99"]
     "#;
     fs::write(folder.path().join("mine.toml"), scenario).unwrap();
     let page = run(&folder, "replay mine.toml --seed 0 --shrink", 1);

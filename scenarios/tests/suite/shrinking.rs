@@ -217,7 +217,7 @@ fn the_error_for_an_invalid_kept_plan_explains_why() {
         ("no_bug", text.replacen("\"read-local-leader\"", "\"read-local-leaders\"", 1)),
         ("no_check", text.replacen("violated-by = [\"linearizable\"]", "violated-by = [\"linear\"]", 1)),
         ("no_end", text.lines().filter(|line| !line.starts_with("expect")).collect::<Vec<_>>().join("\n")),
-        ("lost", text.replacen("seed = ", "seed = 7777", 1).replacen("isolate", "pause", 1)),
+        ("lost", text.replacen("\"read-local-leader\"", "\"snapshot-sets-term\"", 1)),
         ("not_fixed", text.replacen("expect = { violated-by = [\"linearizable\"] }", "expect = \"ok\"", 1)),
     ];
     for (name, wrong) in cases {
