@@ -6,7 +6,7 @@ use serde::{Deserialize, Serialize};
 use stormglass_core::random::Ratio;
 use stormglass_core::time::{Duration, Time};
 use stormglass_files::plan_file::internal::OperationLine;
-use stormglass_plan::fault::OpenFault;
+use stormglass_plan::fault::{Crash, OpenFault};
 use stormglass_plan::kind::{Family, OpenKind};
 use stormglass_plan::plan::{Disks, Network, OpenPlan, OpenPlannedFault, Timeline};
 use stormglass_plan::trigger::{NodeChoice, Trigger};
@@ -102,6 +102,22 @@ impl Form {
         for trigger in self.triggers() {
             *trigger = trigger.clone().delayed(times(trigger.delay()));
         }
+    }
+
+    /// The same form, but its crashes come this many effects later. `None` if none of them counts effects.
+    pub(super) fn recounted(&self, later: i32) -> Option<Form> {
+        let mut form = self.clone();
+        for fault in form
+            .faults
+            .iter_mut()
+            .map(|it| &mut it.inject)
+            .chain(form.repeated.iter_mut().map(|it| &mut it.inject))
+        {
+            if let OpenFault::Crash(Crash { after_effects: Some(effects), .. }) = fault {
+                *effects = effects.checked_add_signed(later)?;
+            }
+        }
+        (form != *self).then_some(form)
     }
 
     pub(super) fn triggers(&mut self) -> impl Iterator<Item = &mut Trigger> {

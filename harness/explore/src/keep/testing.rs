@@ -26,6 +26,9 @@ use crate::subject::{Regression, Subject};
 const NEARBY_WORK: u64 = 500_000;
 const NEARBY_RUNS: (u64, u64) = (6, 200);
 
+/// One more write or packet moves the place of a crash that counts effects. So the best form also runs with counts that differ by these.
+const RECOUNTS: std::ops::Range<i32> = -2..7;
+
 const CLUSTER: &str = "cluster";
 
 /// A kept failure that is ready to run.
@@ -181,14 +184,26 @@ impl Kept {
             (0..forms.len()).flat_map(|index| (0..forms[index].runs).map(move |run| (index, u64::from(run)))),
         );
         sort_by_number(&mut order, |&(index, run)| (run << 32) / u64::from(forms[index].runs));
+        let mut order = Vec::from_iter(order.into_iter().map(|(index, run)| (index, run, None)));
+        if let Some(best) = (0..forms.len())
+            .filter(|_| ground.freedom() == Freedom::Steps)
+            .max_by_key(|&index| forms[index].runs)
+        {
+            let others = RECOUNTS.filter_map(|later| drawn_from[best].as_ref()?.recounted(later));
+            order.extend(
+                (forms[best].runs.into()..).zip(others).map(|(run, form)| (best, run, Some(Box::new(form)))),
+            );
+        }
         let mut facts = vec![Vec::new(); forms.len()];
-        for (number, (index, run)) in (0..).zip(order) {
+        for (number, (index, run, recounted)) in (0..).zip(order) {
             let (name, boot) = (
                 forms[index].form,
                 file.tests.runs_per_boot.map_or(0, |runs| (number + 1) / u64::from(runs.get())),
             );
-            let trial =
-                drawn_from[index].as_ref().and_then(|form| ground.draw(form, Variant { number, boot }).ok());
+            let trial = recounted
+                .as_deref()
+                .or(drawn_from[index].as_ref())
+                .and_then(|form| ground.draw(form, Variant { number, boot }).ok());
             let outcome = trial.as_ref().map(|trial| runner.run(trial)).unwrap_or_default();
             if let Some(trial) =
                 trial.filter(|trial| outcome.symptom.is_some() && needs_its_bug(trial, &mut runner))
