@@ -96,6 +96,19 @@ impl Keeping<'_> {
             };
             (plan_file::minimized(&title, seed, &minimized), minimized.report.digest, failure_page(&failure))
         };
+        let expected = match run.scenario.bug.is_some() || run.scenario.must_find_bug() {
+            true => "it must still find the planted bug",
+            false => "it fails until the bug is fixed",
+        };
+        if run.case.plans().is_none() {
+            // A case of the user's own type can run nothing but whole plans.
+            plan_file::save(&file, &text)?;
+            let line = format!(
+                " kept     {}: tests run it first; it has only the exact plan, which an edit can disarm",
+                file.display()
+            );
+            return print(out, &format!("{page}\n{line}")).map(|()| ExitStatus::Ok);
+        }
         let source = Source::new(file.display().to_string(), &text);
         let (kept, origin) = match keeper {
             Some(keeper) => keeper.open(&source, run.file.as_deref())?,
@@ -108,10 +121,7 @@ impl Keeping<'_> {
         let summary =
             Exact { kept, origin, text, digest: Some(digest) }.save_with_forms(self.minimizer, &file)?;
         print(out, &page)?;
-        let expected = match run.scenario.bug.is_some() || run.scenario.must_find_bug() {
-            true => "it must still find the planted bug",
-            false => "it fails until the bug is fixed",
-        };
+
         summary.print(&format!(" kept     {}: tests run it first, and {expected}", file.display()), out)
     }
 

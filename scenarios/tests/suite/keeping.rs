@@ -195,6 +195,7 @@ fn an_older_file_gets_nearby_runs_and_is_upgraded() {
         write(&folder, KEPT, &text.replace("\nbug =", "\n# bug ="));
         shows(&folder, "run --kept --deny-stale", 3, &["STALE", "has only an exact plan"]);
         shows(&folder, "keep --renew", 0, &["taken to be fixed"]);
+        assert!(read(&folder, KEPT).contains("\n# bug ="));
         run(&folder, "run --kept --deny-stale", 0);
     }
 }

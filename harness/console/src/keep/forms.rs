@@ -169,7 +169,11 @@ impl Keeper<'_> {
             }
             Tested::Passed(evidence) if evidence.stale.is_none() && self.origin.is_none() => return Ok(None),
             Tested::Exact | Tested::Passed(_) => {
-                let text = comments.clone() + &kept.exact.case.file(Seed(0)).map_err(in_file)?;
+                // An older file keeps its text, with all that the user has written into it.
+                let text = match kept.file.is_none() && source.text.contains("\nscenario = ") {
+                    true => source.text.replace("\r\n", "\n"),
+                    false => comments.clone() + &kept.exact.case.file(Seed(0)).map_err(in_file)?,
+                };
                 Exact { kept, origin, text, digest }.save_with_forms(minimizer, file)?
             }
         };

@@ -84,10 +84,14 @@ fn survives(test: &str, edits: &[(&str, &str)]) {
             &["VIOLATED", "The plan kept in"],
         );
     }
+    // Such an edit can make it stale, and a renewal with the fix must leave it armed.
+    run(&folder, test, &[ONLY_KEPT, edits[0]], true);
+    run(&folder, test, &[("STORMGLASS_ARGS", "keep --renew"), edits[0]], true);
     assert_contains(
         &run(&folder, test, &[ONLY_KEPT, edits[0], ("STORMGLASS_DENY_STALE", "1")], true),
         &["now 0 of"],
     );
+    run(&folder, test, &[ONLY_KEPT, edits[0], BUG], false);
 }
 
 #[test]
