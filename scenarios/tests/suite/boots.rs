@@ -127,7 +127,9 @@ fn faults_meet_the_first_start_unless_the_scenario_has_its_own_warm_up() {
 #[ignore = "runs many real processes: just servers-test"]
 fn a_minimized_failure_keeps_only_what_it_needs_and_names_its_fault() {
     let change = "[[change]]\nat = \"1500ms\"\non = \"node\"\nrun = [\"true\"]\n";
-    let folder = folder_with(&(SCENARIO.replace("ready =", "never = [\"again\"]\nready =") + change));
+    // Unlike a forbidden line, an exit is wrong whatever the scenario writes, so the change is no premise.
+    let exits = SCENARIO.replace("echo again", "exit 1").replace("no-forbidden-lines", "keeps-running");
+    let folder = folder_with(&(exits + change));
     let found = run(&folder, "run boots.toml --seeds 16 --no-shrink --format json", 1);
     let found: serde_json::Value =
         serde_json::Deserializer::from_str(&found).into_iter().next().unwrap().unwrap();
