@@ -41,6 +41,7 @@ fn every_link_works() {
     let mut broken = Vec::new();
     for page in pages() {
         let text = fs::read_to_string(&page).unwrap();
+        assert!(!anchors(&text).is_empty(), "{} has no heading", page.display());
         for rest in text.split("](").skip(1) {
             let target = rest.split(')').next().unwrap_or_default();
             if target.contains("://") {
