@@ -26,7 +26,7 @@ pub(crate) struct Points {
     pub(crate) due: Vec<(Waiter, CausalId, Time)>,
     /// The faults that have waited for a message. They begin at the end of the step that sends it.
     pub(crate) due_in_step: Vec<(u32, CausalId)>,
-    /// The stages of steps and the changes of roles so far, if the run follows its steps.
+    /// The stages of steps, the changes of roles and the renames so far, if the run follows its steps.
     pub(crate) reached: Option<Vec<Reached>>,
     /// The indexes of the nodes that have names.
     pub(crate) names: SortedMap<String, usize>,
@@ -86,7 +86,7 @@ impl Points {
 
     pub(crate) fn reach(&mut self, reached: Reached) {
         self.release(&reached);
-        if let (Some(all), Point::Step(..) | Point::Event(NodeEvent::RoleChange, _)) =
+        if let (Some(all), Point::Step(..) | Point::Event(NodeEvent::RoleChange | NodeEvent::Rename, _)) =
             (&mut self.reached, reached.point)
         {
             all.push(reached);

@@ -217,6 +217,22 @@ fn an_answer_in_two_writes_hides_nothing_and_a_fix_in_the_scenario_counts() {
     assert!(!run(&folder, "run --kept", 1).contains("STALE"));
 }
 
+#[cfg(all(target_os = "linux", target_arch = "x86_64"))]
+#[test]
+#[ignore = "takes many runs: just long-test"]
+fn long_a_higher_threshold_fails_or_is_stale() {
+    let folder = tempdir().unwrap();
+    write(&folder, SCENARIO, &read(INPUTS, "compaction/early.toml"));
+    write(&folder, "server.py", &read(INPUTS, "compaction/server.py"));
+    run(&folder, &keep_line(&folder), 0);
+    edit(&folder, "server.py", "8, False", "13, False");
+    shows(&folder, "run --kept", 1, &["linearizable"]);
+    edit(&folder, "server.py", "13, False", "1000, False");
+    shows(&folder, "run --kept --deny-stale", 3, &["STALE", "no file was renamed"]);
+    edit(&folder, "server.py", "1000, False", "8, True");
+    run(&folder, "run --kept --deny-stale", 0);
+}
+
 #[test]
 fn a_written_fault_names_the_node_of_its_point() {
     let folder = tempdir().unwrap();

@@ -49,6 +49,12 @@ impl Measured {
         self.situation.iter().all(|fact| facts.contains(fact))
     }
 
+    /// How many runs of a costly system it needs to show the bug without the other forms.
+    pub(super) fn runs_alone(&self) -> u32 {
+        let most = COSTLY_RUNS / 4;
+        (1..most).find(|&runs| self.miss(self.measured, runs) <= DOUBT).unwrap_or(most)
+    }
+
     /// The share of failures among so many runs. One more run is taken to have passed, so that few runs give no certainty.
     fn rate(&self, among: u32) -> f64 {
         f64::from(self.failed.unwrap_or(0)) / (f64::from(among) + 1.0)

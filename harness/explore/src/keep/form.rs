@@ -9,7 +9,7 @@ use stormglass_files::plan_file::internal::OperationLine;
 use stormglass_plan::fault::{Crash, OpenFault};
 use stormglass_plan::kind::{Family, OpenKind};
 use stormglass_plan::plan::{Disks, Network, OpenPlan, OpenPlannedFault, Timeline};
-use stormglass_plan::trigger::{NodeChoice, Trigger};
+use stormglass_plan::trigger::{NodeChoice, NodeEvent, Trigger};
 use stormglass_plan::workload::Workload;
 
 /// `docs/reference/kept.md` describes the keys.
@@ -104,7 +104,7 @@ impl Form {
         }
     }
 
-    /// The same form, but its crashes come this many effects later. `None` if none of them counts effects.
+    /// The same form, but its steps come this many effects or events later. `None` if none of them counts any.
     pub(super) fn recounted(&self, later: i32) -> Option<Form> {
         let mut form = self.clone();
         for fault in form
@@ -115,6 +115,19 @@ impl Form {
         {
             if let OpenFault::Crash(Crash { after_effects: Some(effects), .. }) = fault {
                 *effects = effects.checked_add_signed(later)?;
+            }
+        }
+        for trigger in form.triggers() {
+            if let Trigger::Event { kind, nth, .. } = trigger
+                && !matches!(
+                    kind,
+                    NodeEvent::Acknowledged
+                        | NodeEvent::RoleChange
+                        | NodeEvent::Restart
+                        | NodeEvent::Condition
+                )
+            {
+                *nth = nth.saturating_add_signed(later).max(1);
             }
         }
         (form != *self).then_some(form)
@@ -142,4 +155,23 @@ pub(super) fn is_bounded(fault: &OpenFault) -> bool {
 
 pub(super) fn has_fixed_length(fault: &OpenPlannedFault) -> bool {
     fault.timed().is_some() || is_bounded(&fault.inject)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::Form;
+
+    #[test]
+    fn an_edit_can_add_writes_but_no_answers() {
+        let form = |kind: &str, nth: u32| -> Form {
+            let times = "at = '0s', every = '1s', lasts = '0s', inject.crash.target = 'one'";
+            toml::from_str(&format!(
+                "repeated = [{{ {times}, after.event = {{ kind = '{kind}', nth = {nth} }} }}]"
+            ))
+            .unwrap()
+        };
+        assert_eq!(form("unsynced-write", 3).recounted(3), Some(form("unsynced-write", 6)));
+        assert_eq!(form("unsynced-write", 1).recounted(-2), None);
+        assert_eq!(form("acknowledged", 3).recounted(3), None);
+    }
 }

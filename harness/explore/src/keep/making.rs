@@ -34,6 +34,8 @@ const fn budget(form: FormName, is_costly: bool) -> (u64, u64) {
 
 /// Tuned forms fit the present sizes and speeds of the system. So tests also run at least this many seeds of its scenario, unless it is costly.
 const WIDE_RUNS: u32 = 24;
+/// A minimized plan with this many operations may need them to reach a threshold. If an edit raises that, only its storm still fails.
+const MANY_OPERATIONS: usize = 6;
 /// The work of a seed is the mean of this many.
 const SEEDS: u64 = 12;
 /// Renewing makes a form slower by these factors, per mille, until its situation occurs again.
@@ -115,7 +117,11 @@ impl Kept {
                 };
             first.retain(|it| is_safe || it.seeds_with.is_some());
             // If one form is good, the others are only a reserve.
-            let is_reserve = file.tests.forms.iter().any(|it| is_good(it, seed, is_costly));
+            let must_suffice = is_costly
+                && fails
+                && name == FormName::Storm
+                && ground.plan().operations.len() >= MANY_OPERATIONS;
+            let is_reserve = !must_suffice && file.tests.forms.iter().any(|it| is_good(it, seed, is_costly));
             let work = |seeds: u64| tuning.effort.of(seeds * seed) / if is_reserve || !fails { 6 } else { 1 };
             let (for_tuning, for_measuring) = budget(name, is_costly);
             let is_tuned = fails && !(is_costly && is_reserve);
@@ -129,7 +135,13 @@ impl Kept {
             fails_on_all_boots |= (0..BOOTS)
                 .all(|boot| samples.iter().any(|it| it.has_failed && it.variant.boot % BOOTS == boot));
             let measured = measured(name, &samples, &run.facts);
-            let runs = if form.seeds_with.is_some() && !is_costly { WIDE_RUNS } else { 0 };
+            let runs = if form.seeds_with.is_some() && !is_costly {
+                WIDE_RUNS
+            } else if must_suffice {
+                measured.runs_alone()
+            } else {
+                0
+            };
             file.tests.forms.push(Measured { runs, failed: measured.failed.filter(|_| fails), ..measured });
             file.set_form(name, form);
         }

@@ -18,7 +18,7 @@ use stormglass_threads::outside::thread_builder;
 use super::drawing::Variant;
 use super::form::Form;
 use super::ground::Ground;
-use super::situation::{Fact, Facts, facts};
+use super::situation::{Fact, Facts, facts, take_renames};
 use crate::explain::single_check::{observe_single_check, run_single_check};
 use crate::identity::Identity;
 use crate::judging::JudgedRun;
@@ -111,6 +111,7 @@ fn run(ground: &Ground, trial: &Trial, copies: &mut Copies) -> Outcome {
             outcome.facts = facts(plan, it.injected_faults(), &it.history().outline(), it.last_election());
             (outcome.ended, outcome.faults, outcome.reached) =
                 (it.now(), it.injected_faults().to_vec(), it.reached());
+            take_renames(&mut outcome.reached, &mut outcome.facts);
         })
     } else {
         let run = run_single_check(trial, check);

@@ -6,8 +6,10 @@ use serde::{Deserialize, Serialize};
 use stormglass_core::sorted::SortedSet;
 use stormglass_core::time::Time;
 use stormglass_plan::engine::InjectedFault;
+use stormglass_plan::internal::points::{Point, Reached};
 use stormglass_plan::kind::OpenKind;
 use stormglass_plan::plan::OpenPlan;
+use stormglass_plan::trigger::{NodeEvent, Stage};
 use stormglass_subject::history::Outline;
 
 /// Something that has happened in a run.
@@ -22,6 +24,11 @@ pub(super) enum Fact {
     Leader,
     /// An operation of this kind has succeeded before the last fault began, or in a run without faults.
     Succeeds(String),
+    /// A program has renamed a file after the first answer, and before a fault. Snapshots and compactions end in a rename, and an edit of
+    /// their threshold moves them.
+    Rename,
+    /// The same with at most one answer between the rename and the fault.
+    RecentRename,
     /// A fault of this kind has found a target.
     Fault(OpenKind),
     /// The same after it had waited for a point.
@@ -71,6 +78,26 @@ pub(super) fn facts(
     facts
 }
 
+/// Takes the renames out of the points of a run, and adds their facts.
+pub(super) fn take_renames(reached: &mut Vec<Reached>, facts: &mut Facts) {
+    let (mut answers, mut before_rename) = (0, 0);
+    reached.retain(|it| {
+        match it.point {
+            Point::Event(NodeEvent::Rename, _) => {
+                before_rename = answers;
+                return false;
+            }
+            Point::Step(Stage::Acknowledged, _) => answers += 1,
+            Point::Step(Stage::FaultBegins, _) if before_rename > 0 => {
+                facts.insert(Fact::Rename);
+                facts.extend((answers - before_rename <= 1).then_some(Fact::RecentRename));
+            }
+            _ => {}
+        }
+        true
+    });
+}
+
 /// What is missing in a run that lacks it.
 impl fmt::Display for Fact {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
@@ -79,6 +106,8 @@ impl fmt::Display for Fact {
             Fact::Judged => f.write_str("the check had nothing to judge"),
             Fact::Leader => f.write_str("no node became leader"),
             Fact::Succeeds(kind) => write!(f, "no `{kind}` succeeded in time"),
+            Fact::Rename => f.write_str("no file was renamed between an answer and a fault"),
+            Fact::RecentRename => f.write_str("no file was renamed just before a fault"),
             Fact::Fault(kind) => write!(f, "no `{kind}` hit a target"),
             Fact::FaultAtPoint(kind) => write!(f, "the point of `{kind}` was not reached"),
             Fact::Effect(kind) => write!(f, "`{kind}` had no effect"),

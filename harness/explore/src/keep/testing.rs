@@ -26,7 +26,7 @@ use crate::subject::{Regression, Subject};
 const NEARBY_WORK: u64 = 500_000;
 const NEARBY_RUNS: (u64, u64) = (6, 200);
 
-/// One more write or packet moves the place of a crash that counts effects. So the best form also runs with counts that differ by these.
+/// One more write or packet moves the place of a step that counts them. So forms also run with counts that differ by these.
 const RECOUNTS: std::ops::Range<i32> = -2..7;
 
 const CLUSTER: &str = "cluster";
@@ -185,13 +185,15 @@ impl Kept {
         );
         sort_by_number(&mut order, |&(index, run)| (run << 32) / u64::from(forms[index].runs));
         let mut order = Vec::from_iter(order.into_iter().map(|(index, run)| (index, run, None)));
-        if let Some(best) = (0..forms.len())
-            .filter(|_| ground.freedom() == Freedom::Steps)
-            .max_by_key(|&index| forms[index].runs)
-        {
-            let others = RECOUNTS.filter_map(|later| drawn_from[best].as_ref()?.recounted(later));
+        let best = (0..forms.len()).max_by_key(|&index| forms[index].runs);
+        let is_recounted =
+            |index| ground.freedom() == Freedom::Steps && (!ground.is_costly() || Some(index) == best);
+        for index in (0..forms.len()).filter(|&index| is_recounted(index)) {
+            let others = RECOUNTS.filter_map(|later| drawn_from[index].as_ref()?.recounted(later));
             order.extend(
-                (forms[best].runs.into()..).zip(others).map(|(run, form)| (best, run, Some(Box::new(form)))),
+                (forms[index].runs.into()..)
+                    .zip(others)
+                    .map(|(run, form)| (index, run, Some(Box::new(form)))),
             );
         }
         let mut facts = vec![Vec::new(); forms.len()];
