@@ -54,6 +54,7 @@ impl Application for Die {
                 shown.store(count, Ordering::Relaxed);
                 is_doomed |= count == 3 && host.draws().below(sides) == 0;
                 is_doomed |= meddler.0.load(Ordering::Relaxed);
+                is_doomed |= sides == FICKLE && IS_FIRST_RUN.swap(false, Ordering::Relaxed);
                 assert!(count < 5 || !is_doomed);
             }
             std::future::pending().await
@@ -71,6 +72,9 @@ impl Application for Die {
 
 const NEVER: u64 = 1 << 40;
 const LOADED: u64 = NEVER + 1;
+/// Such a die is doomed only in its first run.
+const FICKLE: u64 = NEVER + 2;
+static IS_FIRST_RUN: AtomicBool = AtomicBool::new(true);
 const JUMP: &str =
     r#"{ at = "15ms", lasts = "30ms", inject = { clock-jump = { target = "n1", by = "+2s" } } }"#;
 const CRASH: &str = r#"{ at = "55ms", lasts = "10ms", inject = { crash = { target = "n1" } } }"#;
@@ -153,6 +157,12 @@ fn states_that_change_the_run_are_left_out() {
     let (recording, incident) = case(LOADED, &[]).record_incident(Seed(0), Messages::All).unwrap();
     assert_eq!((recording.report.verdict, recording.states), (Verdict::Ok, vec![]));
     assert!(incident.remarks[0].starts_with("States are missing"));
+}
+
+#[test]
+fn a_failure_that_does_not_repeat_is_no_pass() {
+    let report = stormglass::explore::audited(&*case(FICKLE, &[]), Seed(1)).unwrap();
+    assert_eq!(report.verdict.check(), "determinism");
 }
 
 #[test]

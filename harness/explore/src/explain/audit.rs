@@ -86,7 +86,8 @@ fn audited_with(
     if is_at_limit(&report) || is_at_limit(&again) {
         return Ok(if again.verdict == report.verdict { Report { trace: None, ..again } } else { report });
     }
-    if again.digest != report.digest {
+    // Emitted events are not in the digest, so equal digests do not imply equal verdicts.
+    if again.digest != report.digest || violated && again.verdict.is_ok() {
         return nondeterministic(run, &report);
     }
     Ok(Report { trace: None, ..again })

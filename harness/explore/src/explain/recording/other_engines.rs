@@ -7,6 +7,7 @@ use stormglass_core::internal::event::Event;
 use stormglass_core::system::Role;
 use stormglass_core::time::Time;
 use stormglass_core::trace::{Kind, Record, Trace};
+use stormglass_core::verdict::Verdict;
 use stormglass_plan::engine::{Digest, Tracing};
 use stormglass_plan::problem::Problem;
 
@@ -41,6 +42,7 @@ pub(super) fn record(trial: &Trial, messages: Messages) -> Result<(Recording, In
     let mut survey = Survey::of_records(&records);
     survey.marks = marks;
     let is_disturbed = Cell::new(false);
+    let verdicts = run.as_ref().map_or(&[][..], |run| &run.verdicts);
     let record = |spans: &[Span]| {
         let shown = places
             .iter()
@@ -48,7 +50,7 @@ pub(super) fn record(trial: &Trial, messages: Messages) -> Result<(Recording, In
             .filter(|(_, record)| spans.iter().any(|span| span.contains(&record.at)));
         let (places, shown): (Vec<usize>, Vec<Record>) =
             shown.map(|(&place, record)| (place, record.clone())).unzip();
-        let snapshots = can_probe.then(|| states_on(trial, &report, spans, &places)).flatten();
+        let snapshots = can_probe.then(|| states_on(trial, &report, verdicts, spans, &places)).flatten();
         is_disturbed.set(snapshots.is_none());
         let operations = run.iter().flat_map(|run| recorded_operations(&*run.history, &report, spans));
         let recording = Recording {
@@ -92,8 +94,14 @@ pub(super) fn record(trial: &Trial, messages: Messages) -> Result<(Recording, In
 }
 
 /// The states in these times, unless reading them changes the run. `places` has the index in the whole trace of
-/// each record that the page shows.
-fn states_on(trial: &Trial, report: &Report, spans: &[Span], places: &[usize]) -> Option<Snapshots> {
+/// each record that the page shows. Emitted events are not in the digest, so it also compares the `verdicts` of the monitors.
+fn states_on(
+    trial: &Trial,
+    report: &Report,
+    verdicts: &[Verdict],
+    spans: &[Span],
+    places: &[usize],
+) -> Option<Snapshots> {
     let snapshots = match spans == [Time::ZERO..=Time::MAX] {
         true => Snapshots::of_run(report),
         false => Snapshots::of_excerpts(report, trial.plan.cluster.len(), places.len() as u64),
@@ -102,7 +110,9 @@ fn states_on(trial: &Trial, report: &Report, spans: &[Span], places: &[usize]) -
     for state in &mut snapshots.states {
         state.after = places.partition_point(|&place| place < state.after);
     }
-    (run.map_or(Digest::NONE, |run| run.digest) == report.digest).then_some(snapshots)
+    let (digest, own) = run.map_or((Digest::NONE, Vec::new()), |run| (run.digest, run.verdicts));
+    (digest == report.digest && own.iter().map(Verdict::check).eq(verdicts.iter().map(Verdict::check)))
+        .then_some(snapshots)
 }
 
 /// When nodes were up and down. Applications also report each new role as an event: `is leader`.
