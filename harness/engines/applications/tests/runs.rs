@@ -25,7 +25,8 @@ fn case(system: &str, profile: Profile) -> Box<dyn Case> {
             chaos: ms(1_500),
             idle: ms(200),
             settle: ms(500),
-            finish: ms(1_000),
+            // A forwarded request takes about 40 ms, and the last reads of a calm run must end.
+            finish: ms(if profile == Profile::Calm { 3_000 } else { 1_000 }),
         });
     let systems = stormglass_applications::systems().into_iter().chain(stormglass_openraft::systems());
     systems.fold(Registry::new(), Registry::with).get(system).unwrap().case(&scenario).unwrap()
