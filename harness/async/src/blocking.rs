@@ -90,6 +90,6 @@ pub async fn blocking<S: System, T: 'static>(
     let result = Rc::new(Cell::new(None));
     let (slot, io) = (result.clone(), Io { boot: cx.boot() });
     let mut stack = Stack::new(cx.boot(), Box::new(cx.clone()), Box::new(move || slot.set(Some(code(io)))));
-    poll_fn(|_| stack.poll()).await;
+    poll_fn(|cx| stack.poll(cx.waker())).await;
     result.take().expect("the code has returned")
 }

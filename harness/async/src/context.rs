@@ -9,7 +9,7 @@ use std::fmt;
 use std::future::{Future, poll_fn};
 use std::rc::{Rc, Weak};
 use std::sync::Arc;
-use std::task::Poll;
+use std::task::{Poll, Waker};
 
 use stormglass_core::context::{Context, DiskHandle, OwnedContext};
 use stormglass_core::disk::{DiskError, FileId, SyncId};
@@ -20,7 +20,10 @@ use stormglass_core::system::{Awaited, Role, System};
 use stormglass_core::time::{Duration, Time};
 
 use crate::blocking::Boot;
+use crate::internal::Shown;
 use crate::sleep::{Sleep, Sleeps, Timeout};
+use crate::spawn::JoinHandle;
+use crate::tasks::{Code, Wakers};
 
 /// A handle to everything that an async node or client can do. Clones are handles to the same mailbox.
 pub struct AsyncContext<S: System> {
@@ -34,6 +37,7 @@ struct Mailbox<S: System> {
     operations: VecDeque<S::Op>,
     /// Results of completed syncs that the function has not read yet.
     synced: Vec<(SyncId, Result<(), DiskError>)>,
+    waiting: Waiting,
     sleeps: Sleeps,
     sleep_timer: S::Timer,
     role: Role,
@@ -42,7 +46,34 @@ struct Mailbox<S: System> {
     is_client: bool,
     /// The files that are open, and that must have only one handle.
     claims: Vec<Weak<str>>,
-    shown: Vec<(&'static str, Weak<RefCell<dyn fmt::Debug>>)>,
+    shown: Vec<(&'static str, Weak<RefCell<dyn Shown>>)>,
+}
+
+/// The tasks that wait for an input or for their start.
+#[derive(Default)]
+struct Waiting {
+    /// The waker of the function itself. Each input polls that, so it is in no list.
+    main: Option<Waker>,
+    for_input: Wakers,
+    spawned: Vec<Code>,
+    has_spawned: bool,
+    /// Whether the plan is older than wakers, and the function has spawned nothing.
+    polls_once: bool,
+}
+
+impl Waiting {
+    #[inline]
+    fn is_main(&self, waker: &Waker) -> bool {
+        self.main.as_ref().is_some_and(|main| main.data() == waker.data())
+    }
+
+    #[inline]
+    fn unless<T>(&mut self, input: Option<T>, waker: &Waker) -> Poll<T> {
+        if input.is_none() && !self.is_main(waker) {
+            self.for_input.add(waker);
+        }
+        input.map_or(Poll::Pending, Poll::Ready)
+    }
 }
 
 impl<S: System> Clone for AsyncContext<S> {
@@ -72,9 +103,9 @@ impl<S: System> AsyncContext<S> {
 
     /// Receives the next message, in order of arrival. Cancel safe: no message is lost if the future is dropped.
     pub fn recv(&self) -> impl Future<Output = (Address, S::Message)> + use<'_, S> {
-        poll_fn(|_| match self.mailbox().messages.pop_front() {
-            Some(message) => Poll::Ready(message),
-            None => Poll::Pending,
+        poll_fn(|cx| {
+            let mailbox = &mut *self.mailbox();
+            mailbox.waiting.unless(mailbox.messages.pop_front(), cx.waker())
         })
     }
 
@@ -86,13 +117,22 @@ impl<S: System> AsyncContext<S> {
 
     /// Returns the next operation of the workload for this client.
     pub fn next_operation(&self) -> impl Future<Output = S::Op> + use<'_, S> {
-        poll_fn(|_| match self.mailbox().operations.pop_front() {
-            Some(op) => Poll::Ready(op),
-            None => Poll::Pending,
+        poll_fn(|cx| {
+            let mailbox = &mut *self.mailbox();
+            mailbox.waiting.unless(mailbox.operations.pop_front(), cx.waker())
         })
     }
 
-    /// Sleeps for `span`, measured by the monotonic clock.
+    /// Starts a task on this node or client. It first runs when the current one waits. It ends with a crash, or when the function of the node returns.
+    /// Its panic fails the run.
+    pub fn spawn<T: 'static>(&self, task: impl Future<Output = T> + 'static) -> JoinHandle<T> {
+        let ((handle, code), waiting) = (JoinHandle::new(task), &mut self.mailbox().waiting);
+        waiting.spawned.push(code);
+        (waiting.has_spawned, waiting.polls_once) = (true, false);
+        handle
+    }
+
+    /// Sleeps for `span`, measured by the monotonic clock. A sleep of zero lets other tasks run.
     pub fn sleep(&self, span: Duration) -> Sleep<S> {
         Sleep::until(self.clone(), self.elapsed() + span)
     }
@@ -142,15 +182,13 @@ impl<S: System> AsyncContext<S> {
             !is_client,
             "a client cannot sync a file, and so has no journal: keep its state in variables"
         );
-        poll_fn(move |_| self.poll_sync(sync))
+        poll_fn(move |cx| self.poll_sync(sync, cx.waker()))
     }
 
-    pub(crate) fn poll_sync(&self, sync: SyncId) -> Poll<Result<(), DiskError>> {
-        let synced = &mut self.mailbox().synced;
-        match synced.iter().position(|&(other, _)| other == sync) {
-            Some(index) => Poll::Ready(synced.remove(index).1),
-            None => Poll::Pending,
-        }
+    pub(crate) fn poll_sync(&self, sync: SyncId, waker: &Waker) -> Poll<Result<(), DiskError>> {
+        let Mailbox { synced, waiting, .. } = &mut *self.mailbox();
+        let index = synced.iter().position(|&(other, _)| other == sync);
+        waiting.unless(index.map(|index| synced.remove(index).1), waker)
     }
 
     /// Sends a message. It can be lost, duplicated, delayed or reordered.
@@ -218,7 +256,7 @@ impl<S: System> AsyncContext<S> {
         let value = Rc::new(RefCell::new(value));
         let shown = &mut self.mailbox().shown;
         shown.retain(|(_, value)| value.strong_count() > 0);
-        shown.push((name, Rc::downgrade(&value) as Weak<RefCell<dyn fmt::Debug>>));
+        shown.push((name, Rc::downgrade(&value) as Weak<RefCell<dyn Shown>>));
         value
     }
 
@@ -242,6 +280,7 @@ impl<S: System> AsyncContext<S> {
             messages: VecDeque::new(),
             operations: VecDeque::new(),
             synced: Vec::new(),
+            waiting: Waiting::default(),
             sleeps: Sleeps::default(),
             sleep_timer,
             role: Role::MEMBER,
@@ -256,7 +295,35 @@ impl<S: System> AsyncContext<S> {
 
     #[inline]
     pub(crate) fn begin(&self, cx: &mut Context<'_, S>) {
-        self.mailbox.borrow_mut().step.begin(cx);
+        let mailbox = &mut *self.mailbox.borrow_mut();
+        mailbox.waiting.polls_once = cx.behaviours().polls_once && !mailbox.waiting.has_spawned;
+        mailbox.waiting.for_input.wake();
+        mailbox.sleeps.yields = 0;
+        mailbox.step.begin(cx);
+    }
+
+    pub(crate) fn set_main(&self, waker: Waker) {
+        self.mailbox().waiting.main = Some(waker);
+    }
+
+    #[inline]
+    pub(crate) fn is_main(&self, waker: &Waker) -> bool {
+        self.mailbox().waiting.is_main(waker)
+    }
+
+    pub(crate) fn polls_once(&self) -> bool {
+        self.mailbox().waiting.polls_once
+    }
+
+    /// Whether tasks get further turns in this step.
+    #[inline]
+    pub(crate) fn has_turns(&self, has_woken: bool) -> bool {
+        let waiting = &self.mailbox().waiting;
+        has_woken && !waiting.polls_once || !waiting.spawned.is_empty()
+    }
+
+    pub(crate) fn take_spawned(&self) -> Vec<Code> {
+        std::mem::take(&mut self.mailbox().waiting.spawned)
     }
 
     /// Ends the step, and sets the timer to the earliest deadline of a sleep.
@@ -286,8 +353,7 @@ impl<S: System> AsyncContext<S> {
     pub(crate) fn timer_fired(&self, timer: S::Timer, now: Time) {
         let mailbox = &mut *self.mailbox.borrow_mut();
         if timer == mailbox.sleep_timer {
-            mailbox.sleeps.timer_deadline = None;
-            mailbox.sleeps.fired_at = now;
+            mailbox.sleeps.fire(now);
         }
     }
 
@@ -301,6 +367,8 @@ impl<S: System> AsyncContext<S> {
 
     /// Discards all input, because the function has returned.
     pub(crate) fn clear(&self) {
+        // The destructor of a task may spawn another one.
+        while !self.take_spawned().is_empty() {}
         let mailbox = &mut *self.mailbox.borrow_mut();
         mailbox.messages.clear();
         mailbox.operations.clear();
@@ -324,12 +392,21 @@ impl<S: System> AsyncContext<S> {
         self.mailbox.borrow().awaited.clone()
     }
 
+    pub(crate) fn all_shown(&self) -> Vec<(&'static str, Rc<RefCell<dyn Shown>>)> {
+        self.mailbox
+            .borrow()
+            .shown
+            .iter()
+            .filter_map(|(name, value)| Some((*name, value.upgrade()?)))
+            .collect()
+    }
+
     pub(crate) fn describe<'a, 'b, 'c>(
         &self,
         f: &'a mut fmt::DebugStruct<'b, 'c>,
     ) -> &'a mut fmt::DebugStruct<'b, 'c> {
         let mailbox = self.mailbox.borrow();
-        for (name, value) in mailbox.shown.iter().filter_map(|(name, value)| Some((name, value.upgrade()?))) {
+        for (name, value) in self.all_shown() {
             match value.try_borrow() {
                 Ok(value) => f.field(name, &value),
                 Err(_) => f.field(name, &format_args!("<borrowed>")),

@@ -1,7 +1,7 @@
 //! Nodes and clients as async functions, with the same [`Context`](stormglass_core::context::Context) as state machines.
 //!
 //! Sequential code, such as a coordinator or a client, is easiest to read as an async function. [`AsyncProcess`] runs such a function as a node or a
-//! client. It polls the function once for every message, timer and completed sync. There is no runtime, no waker and no task queue, so the same seed
+//! client. It polls the function for every message, timer and completed sync, and then polls the woken tasks in order. No choice is random, so the same seed
 //! gives the same run. An async node can crash, restart and pause like any other, but its state cannot be copied.
 //!
 //! ```
@@ -84,8 +84,12 @@
 //! # assert_eq!(told, [Some(Sum(1)), Some(Sum(2)), Some(Sum(3))]);
 //! ```
 //!
-//! Use [`select!`], [`race`] and [`AsyncContext::timeout`] to wait for several things at once. They are cancel safe. Combinators of other crates
-//! work too, unless they need wakers between polls or draw random numbers.
+//! Use [`select!`], [`race`] and [`AsyncContext::timeout`] to wait for several things at once. They are cancel safe. [`AsyncContext::spawn`] starts a task.
+//! Channels, locks and combinators of other crates work too, if they need no runtime. The `select!` macros of tokio and futures draw from a generator that no
+//! seed controls, so use `biased;` or `select_biased!`.
+//!
+//! Computing takes no virtual time, so a task that only yields would stop the clock. Therefore the fifth sleep in one step that is already over lasts a
+//! millisecond, and tasks that have woken each other a thousand times in one step continue a millisecond later.
 //!
 //! [`blocking()`] runs code that is not async, such as a storage engine, on the disk of the node.
 //!
@@ -98,12 +102,16 @@
 
 mod process;
 mod context;
+mod tasks;
+mod spawn;
 mod sleep;
 mod race;
 mod journal;
 pub mod records;
 mod blocking;
 mod compat;
+#[doc(hidden)]
+pub mod internal;
 
 #[doc(hidden)]
 pub use blocking::Progress;
@@ -114,3 +122,4 @@ pub use journal::Journal;
 pub use process::AsyncProcess;
 pub use race::{Either, Race, race};
 pub use sleep::{Elapsed, Sleep, Timeout};
+pub use spawn::JoinHandle;

@@ -1,30 +1,32 @@
 //! Adapts an async function to the traits of nodes and clients.
 
+use std::any::Any;
 use std::fmt;
 use std::future::Future;
-use std::pin::Pin;
-use std::task::{self, Waker};
+use std::rc::Rc;
 
 use stormglass_core::context::Context;
 use stormglass_core::disk::{DiskError, SyncId};
 use stormglass_core::id::Address;
-use stormglass_core::system::{Awaited, Client, Node, Role, System};
+use stormglass_core::system::{Awaited, Client, HostEvent, Node, Role, System};
 
 use crate::context::AsyncContext;
+use crate::tasks::Tasks;
 
 /// A node or a client that is an async function.
 ///
-/// The function is called at boot and after every restart. Each input polls it once, and it runs until it must wait for another input. After it
-/// returns, all inputs are ignored.
+/// The function is called at boot and after every restart. Each input polls it, and its tasks run until all must wait for another input. After it
+/// returns, its tasks are dropped, and all inputs are ignored.
 ///
 /// A future cannot be cloned. So [`System::COPIES`] must be `false`, and cloning this type panics. Features that need a copy repeat the run instead.
 pub struct AsyncProcess<S: System> {
     state: State,
-    context: AsyncContext<S>,
+    pub(crate) context: AsyncContext<S>,
+    pub(crate) attachment: Option<Rc<dyn Any>>,
 }
 
 enum State {
-    Running(Pin<Box<dyn Future<Output = ()>>>),
+    Running(Tasks),
     Returned,
 }
 
@@ -36,17 +38,25 @@ impl<S: System> AsyncProcess<S> {
     {
         let context = AsyncContext::new(sleep_timer);
         // `code` may be a closure that does something before its first `.await`. The context is not usable until the first boot.
-        AsyncProcess { state: State::Running(Box::pin(code(context.clone()))), context }
+        let tasks = Tasks::new(Box::pin(code(context.clone())));
+        context.set_main(tasks.main_waker());
+        AsyncProcess { state: State::Running(tasks), context, attachment: None }
     }
 
     /// Executes one step. The input is already in the mailbox.
     #[inline]
     fn poll(&mut self, cx: &mut Context<'_, S>) {
-        let State::Running(code) = &mut self.state else { return self.context.clear() };
+        let State::Running(tasks) = &mut self.state else { return self.context.clear() };
         self.context.begin(cx);
         let _step = EndOfStep { context: &self.context, cx };
-        // No waker is needed, because every input polls the function.
-        let polled = code.as_mut().poll(&mut task::Context::from_waker(Waker::noop()));
+        let mut polled = tasks.poll_main();
+        if polled.is_pending() && self.context.has_turns(tasks.has_woken()) {
+            polled = tasks.poll_woken(&|| self.context.take_spawned());
+            if let Some(rest) = tasks.rest() {
+                let until = self.context.elapsed() + rest;
+                self.context.sleeps(|sleeps| sleeps.rest_until(until));
+            }
+        }
         if polled.is_ready() {
             self.state = State::Returned;
             self.context.clear();
@@ -119,12 +129,21 @@ impl<S: System> Client<S> for AsyncProcess<S> {
     fn on_timer(&mut self, timer: S::Timer, cx: &mut Context<'_, S>) {
         Node::on_timer(self, timer, cx);
     }
+
+    fn on_host_event(&mut self, event: HostEvent, cx: &mut Context<'_, S>) {
+        if event == HostEvent::Woken {
+            self.poll(cx);
+        }
+    }
 }
 
 /// A crash drops the node.
 impl<S: System> Drop for AsyncProcess<S> {
     fn drop(&mut self) {
-        self.context.boot().end(|| self.state = State::Returned);
+        self.context.boot().end(|| {
+            self.state = State::Returned;
+            self.context.clear();
+        });
     }
 }
 

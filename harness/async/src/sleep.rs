@@ -2,30 +2,33 @@
 
 use std::future::Future;
 use std::pin::Pin;
-use std::task::{Context, Poll};
+use std::task::{Context, Poll, Waker};
 
 use pin_project_lite::pin_project;
 use stormglass_core::system::System;
 use stormglass_core::time::Time;
 
 use crate::context::AsyncContext;
+use crate::tasks::REST;
+
+/// This many sleeps that are already over yield within one step. Further ones let time pass, or a loop of them would starve all inputs.
+const YIELDS: u32 = 4;
 
 /// The deadlines of all sleeps, and the state of the timer.
 #[derive(Debug, Default)]
 pub(crate) struct Sleeps {
-    /// Deadlines and ids of sleeps, latest first, because the earliest is removed most often.
-    waiting: Vec<(Time, u64)>,
+    /// Deadlines, ids and wakers of sleeps, latest first, because the earliest is removed most often. The main task needs no waker.
+    waiting: Vec<((Time, u64), Option<Waker>)>,
+    /// How many sleeps have yielded in this step.
+    pub(crate) yields: u32,
     last_id: u64,
     /// The deadline that the timer is set to.
     pub(crate) timer_deadline: Option<Time>,
-    /// The time at which the timer last fired. Sleeps with earlier deadlines are over. Comparing with the clock instead would be wrong after a
-    /// pause, when messages from before the timer are still queued.
-    pub(crate) fired_at: Time,
 }
 
 impl Sleeps {
     pub(crate) fn earliest(&self) -> Option<Time> {
-        self.waiting.last().map(|&(deadline, _)| deadline)
+        self.waiting.last().map(|&((deadline, _), _)| deadline)
     }
 
     pub(crate) fn len(&self) -> usize {
@@ -36,17 +39,32 @@ impl Sleeps {
         self.waiting.clear();
     }
 
-    fn add(&mut self, deadline: Time) -> u64 {
+    /// The timer has fired, so the sleeps up to now are over. The clock alone cannot tell that: after a pause, messages from before the timer are still queued.
+    #[inline]
+    pub(crate) fn fire(&mut self, now: Time) {
+        self.timer_deadline = None;
+        while let Some((_, waker)) = self.waiting.pop_if(|((deadline, _), _)| *deadline <= now) {
+            waker.into_iter().for_each(Waker::wake);
+        }
+    }
+
+    /// Makes sure that the timer fires by this time.
+    pub(crate) fn rest_until(&mut self, deadline: Time) {
+        if self.earliest().is_none_or(|earliest| earliest > deadline) {
+            self.add(deadline, None);
+        }
+    }
+
+    fn add(&mut self, deadline: Time, waker: Option<Waker>) -> u64 {
         self.last_id += 1;
-        let index = self.waiting.partition_point(|&(other, _)| other > deadline);
-        self.waiting.insert(index, (deadline, self.last_id));
+        let index = self.waiting.partition_point(|&((other, _), _)| other > deadline);
+        self.waiting.insert(index, ((deadline, self.last_id), waker));
         self.last_id
     }
 
-    fn remove(&mut self, id: u64) {
-        if let Some(index) = self.waiting.iter().rposition(|&(_, other)| other == id) {
-            self.waiting.remove(index);
-        }
+    #[inline]
+    fn find(&self, key: (Time, u64)) -> Option<usize> {
+        self.waiting.binary_search_by(|(other, _)| key.cmp(other)).ok()
     }
 }
 
@@ -57,28 +75,45 @@ pub struct Sleep<S: System> {
     deadline: Time,
     /// The id of this sleep, after the first poll.
     id: Option<u64>,
+    has_yielded: bool,
 }
 
 impl<S: System> Sleep<S> {
     pub(crate) fn until(context: AsyncContext<S>, deadline: Time) -> Sleep<S> {
-        Sleep { context, deadline, id: None }
+        Sleep { context, deadline, id: None, has_yielded: false }
     }
 }
 
 impl<S: System> Future for Sleep<S> {
     type Output = ();
-    fn poll(mut self: Pin<&mut Self>, _cx: &mut Context<'_>) -> Poll<()> {
-        let deadline = self.deadline;
-        let over = match self.id {
-            Some(_) => self.context.sleeps(|sleeps| sleeps.fired_at) >= deadline,
-            None => self.context.elapsed() >= deadline,
-        };
-        if over {
-            return Poll::Ready(());
+    fn poll(mut self: Pin<&mut Self>, cx: &mut Context<'_>) -> Poll<()> {
+        let Sleep { context, deadline, id, has_yielded } = &mut *self;
+        let waker = (!context.is_main(cx.waker())).then(|| cx.waker().clone());
+        if let Some(id) = *id {
+            return context.sleeps(|sleeps| match sleeps.find((*deadline, id)) {
+                Some(index) => {
+                    sleeps.waiting[index].1 = waker;
+                    Poll::Pending
+                }
+                None => Poll::Ready(()),
+            });
         }
-        if self.id.is_none() {
-            self.id = Some(self.context.sleeps(|sleeps| sleeps.add(deadline)));
+        let now = context.elapsed();
+        if now >= *deadline {
+            if *has_yielded || context.polls_once() {
+                return Poll::Ready(());
+            }
+            *has_yielded = context.sleeps(|sleeps| {
+                sleeps.yields += 1;
+                sleeps.yields <= YIELDS
+            });
+            if *has_yielded {
+                cx.waker().wake_by_ref();
+                return Poll::Pending;
+            }
+            *deadline = now + REST;
         }
+        *id = Some(context.sleeps(|sleeps| sleeps.add(*deadline, waker)));
         Poll::Pending
     }
 }
@@ -86,7 +121,8 @@ impl<S: System> Future for Sleep<S> {
 impl<S: System> Drop for Sleep<S> {
     fn drop(&mut self) {
         if let Some(id) = self.id {
-            self.context.sleeps(|sleeps| sleeps.remove(id));
+            self.context
+                .sleeps(|sleeps| sleeps.find((self.deadline, id)).map(|index| sleeps.waiting.remove(index)));
         }
     }
 }

@@ -52,6 +52,8 @@ pub struct Behaviours {
     pub kill_aborts_syncs: bool,
     /// Faults of the disk also hit logs and files for assertions, and a power loss takes the lines of the step that it interrupts.
     pub faults_hit_logs: bool,
+    /// An async function that has spawned no task is polled only once for each input, and a sleep that is already over does not yield.
+    pub polls_once: bool,
 }
 
 impl Behaviours {
@@ -82,6 +84,7 @@ impl Behaviours {
             invokes_before_start: format < 4,
             kill_aborts_syncs: format < 4,
             faults_hit_logs: format < 4,
+            polls_once: format < 4,
         }
     }
 }

@@ -16,3 +16,6 @@ pub struct ConnectionsOf<N>(pub fn(&N, crate::id::Address) -> usize);
 pub const fn behaviours_of(disk: &crate::disk::Disk) -> crate::behaviours::Behaviours {
     disk.behaviours
 }
+
+/// The cases of a warning, whose text takes the place of the check. It is shown if some are excused, and none is judged.
+pub const WARNED: &str = "runs with this warning";

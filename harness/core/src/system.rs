@@ -80,6 +80,10 @@ pub trait System: Clone + Send + Sync + 'static {
     #[doc(hidden)]
     const DETAILS: Option<crate::internal::event::DetailsOf<Self>> = None;
 
+    /// Carries out the steps of a script. If the plan has one, the kernel calls this with its world after each event.
+    #[doc(hidden)]
+    const SCRIPT: Option<fn(&mut dyn std::any::Any)> = None;
+
     /// The state machine of a node. If nodes have different jobs (replica, coordinator), this is an enum.
     type Node: Node<Self> + Clone + Debug;
     /// The state machine of a client.

@@ -4,7 +4,7 @@
 //! last. What a program has printed stays as it is: quoted text, text after a bar, and indented lines.
 
 use stormglass_core::figure::{Figure, Key};
-use stormglass_core::id::{Address, NodeId};
+use stormglass_core::id::Address;
 use stormglass_core::trace::{Kind, Record};
 use stormglass_core::verdict::Verdict;
 
@@ -15,9 +15,9 @@ const CARRIED: f64 = -1.0;
 /// The check whose whole message is the output of a program.
 const CHECKER: &str = "checker";
 
-/// The name of each node that has one.
+/// The name of each host that has one.
 #[derive(Clone, Debug, Default)]
-pub struct HostNames(pub(crate) Vec<(NodeId, String)>);
+pub struct HostNames(pub(crate) Vec<(Address, String)>);
 
 impl HostNames {
     /// The names in the run of this report.
@@ -37,7 +37,7 @@ impl HostNames {
     /// The name of a host, or else its id.
     #[must_use]
     pub fn name(&self, host: Address) -> String {
-        let named = self.0.iter().find(|(node, _)| host.node() == Some(*node));
+        let named = self.0.iter().find(|(named, _)| *named == host);
         named.map_or_else(|| host.to_string(), |(_, name)| name.clone())
     }
 
@@ -48,7 +48,7 @@ impl HostNames {
     pub fn find(&self, word: &str) -> Result<Address, String> {
         match (word.parse(), self.0.iter().find(|(_, name)| name == word), self.legend()) {
             (Ok(host), ..) => Ok(host),
-            (_, Some(&(node, _)), _) => Ok(node.into()),
+            (_, Some(&(node, _)), _) => Ok(node),
             (Err(_), _, Some(legend)) => Err(format!("no host has the name `{word}`; {legend}")),
             (Err(error), ..) => Err(error.to_string()),
         }
@@ -118,7 +118,7 @@ impl HostNames {
             let (word, after) = rest.split_at(len);
             // These are names of files, and addresses with ports.
             let continues = after.strip_prefix(['.', ':']).is_some_and(|it| it.starts_with(is_of_word));
-            match (first == 'n' && !continues).then(|| word.parse().ok()).flatten() {
+            match (matches!(first, 'n' | 'c') && !continues).then(|| word.parse().ok()).flatten() {
                 Some(host) => line += &self.name(host),
                 None => line += word,
             }
@@ -134,7 +134,7 @@ mod tests {
 
     #[test]
     fn only_our_own_words_get_names() {
-        let names = HostNames(vec![(NodeId(1), "db".to_owned())]);
+        let names = HostNames(vec![("n1".parse().unwrap(), "db".to_owned())]);
         let theirs = "`n1` \"a \"n1\"\" /n1 n1.log n1:80 n10 | n1\n  n1";
         assert_eq!(names.message(&format!("on n1, [n1→c0] {theirs}")), format!("on db, [db→c0] {theirs}"));
         assert_eq!(names.operation("c0 fail read (ask n1) from n1"), "c0 fail read (ask n1) from db");

@@ -55,6 +55,8 @@ const VACUITY: &str = "vacuity";
 
 /// A run with its verdicts.
 pub(crate) struct JudgedRun {
+    /// The plan with what its script has done.
+    pub(crate) plan: Arc<stormglass_plan::plan::OpenPlan>,
     pub(crate) run: FinishedRun,
     pub(crate) outline: Outline,
     /// Every verdict that is not ok.
@@ -80,11 +82,12 @@ impl JudgedRun {
 impl Trial {
     /// Runs the plan without a trace, and judges it.
     pub(crate) fn run_and_judge(&self, probe: Probe) -> JudgedRun {
-        self.judge(run::run(self, Tracing::Off, probe).0)
+        let (run, _, scripted) = run::run(self, Tracing::Off, probe);
+        self.as_run(scripted.as_deref()).judge(run, self)
     }
 
-    /// Judges a run of the plan.
-    pub(crate) fn judge(&self, mut run: FinishedRun) -> JudgedRun {
+    /// Judges a run of `original`, which this trial [describes](Trial::as_run).
+    pub(crate) fn judge(&self, mut run: FinishedRun, original: &Trial) -> JudgedRun {
         let plan = &*self.closed;
         if let Some(limit) = reported_limit(run.digest, &run.verdicts) {
             // Other checks would accuse the system for the missing rest of the run.
@@ -92,8 +95,9 @@ impl Trial {
             let mut verdicts = std::mem::take(&mut run.verdicts);
             verdicts.retain(|verdict| self.is_enabled(verdict.check()));
             ViolationDetails::detach(&mut verdicts, &mut run.figures);
-            let (expected_loss, _) = self.remove_expected_losses(&run, &mut verdicts);
+            let (expected_loss, _) = self.remove_expected_losses(&run, original, &mut verdicts);
             return JudgedRun {
+                plan: self.plan.clone(),
                 outline: run.history.outline(),
                 run,
                 verdicts,
@@ -151,7 +155,7 @@ impl Trial {
         verdicts.retain(|verdict| !verdict.is_ok() && self.is_enabled(verdict.check()));
         ViolationDetails::detach(&mut verdicts, &mut run.figures);
         outside::prefer_refusal(&mut verdicts);
-        let (expected_loss, excused) = self.remove_expected_losses(&run, &mut verdicts);
+        let (expected_loss, excused) = self.remove_expected_losses(&run, original, &mut verdicts);
         self.count_judged_operations(&mut run, &outline, &excused);
         self.count_absent_checks(&mut run);
         let is_strict = self.setup.is_drill && self.is_enabled(WITHIN_BOUNDS.name);
@@ -165,7 +169,17 @@ impl Trial {
         if let Some(Ok(measures)) = &measures {
             endless::judge_unseen_end(self, &mut run, measures, &mut verdicts);
         }
-        JudgedRun { run, outline, verdicts, measures, expected_loss, streams, may_hide_losses, has_monitors }
+        JudgedRun {
+            plan: self.plan.clone(),
+            run,
+            outline,
+            verdicts,
+            measures,
+            expected_loss,
+            streams,
+            may_hide_losses,
+            has_monitors,
+        }
     }
 
     /// Adds the verdicts on single kinds of operations and clients, unless their check has failed already.
@@ -203,13 +217,14 @@ impl Trial {
     fn remove_expected_losses(
         &self,
         run: &FinishedRun,
+        original: &Trial,
         verdicts: &mut Vec<Verdict>,
     ) -> (Option<String>, Vec<Verdict>) {
         let Some(beyond) = &run.beyond_budget else { return (None, Vec::new()) };
         let is_promised = |check: &str| self.system.holds_after_loss(&self.closed, run, check);
         let when_intact = || {
-            let intact = self
-                .with_plan(Arc::new(expected_loss::intact(&self.plan)))
+            let intact = original
+                .with_plan(Arc::new(expected_loss::intact(&original.plan)))
                 .expect("the settings are the same");
             intact.run_and_judge(Probe::default()).verdicts
         };

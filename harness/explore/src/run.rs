@@ -11,6 +11,7 @@ mod waits;
 pub mod walk;
 pub mod watchdog;
 
+use std::borrow::Cow;
 use std::sync::Arc;
 
 use stormglass_core::internal::event::Event;
@@ -19,6 +20,7 @@ use stormglass_core::trace::{Logs, Trace};
 #[cfg(feature = "command")]
 use stormglass_logging::Listener;
 use stormglass_plan::engine::Tracing;
+use stormglass_plan::plan::OpenPlan;
 use stormglass_plan::probe::Probe;
 use stormglass_subject::internal::take_events;
 use stormglass_subject::{FinishedRun, Simulation};
@@ -26,11 +28,15 @@ use stormglass_subject::{FinishedRun, Simulation};
 use crate::prepare::Trial;
 use panics::catch_panic;
 
-/// Runs the plan to its end, and returns the events of its trace beside it. The probe is only for other engines than the kernel.
-pub(crate) fn run(trial: &Trial, tracing: Tracing, probe: Probe) -> (FinishedRun, Vec<Event>) {
+/// Runs the plan to its end. Also returns the events of its trace, and the plan as its script has left it. The probe is only for other engines than the kernel.
+pub(crate) fn run(
+    trial: &Trial,
+    tracing: Tracing,
+    probe: Probe,
+) -> (FinishedRun, Vec<Event>, Option<Arc<OpenPlan>>) {
     let Trial { setup, system, closed, .. } = trial;
     let watch = || watchdog::watch(system, closed, setup.engine_name());
-    let mut events = Vec::new();
+    let (mut events, mut scripted) = (Vec::new(), None);
     let run = match &setup.engine {
         Some(engine) => {
             let _watched = watch();
@@ -43,11 +49,28 @@ pub(crate) fn run(trial: &Trial, tracing: Tracing, probe: Probe) -> (FinishedRun
                 let _watched = watch();
                 let mut simulation = boots::start(trial, tracing);
                 logs.into_iter().for_each(|logs| simulation.record_logs(logs));
+                if trial.plan.script.is_some() {
+                    simulation.run_until(Time::MAX);
+                    scripted = simulation.scripted_plan();
+                }
                 simulation.finish_into(&mut events)
             })
         }),
     };
-    (run, events)
+    (run, events, scripted)
+}
+
+/// The trial that [describes](Trial::as_run) the run of this one. With a script, that takes a run.
+pub(crate) fn described(trial: &Trial) -> Cow<'_, Trial> {
+    let scripted = || {
+        let mut simulation = catch_panic(|| trial.system.start(&trial.closed, Tracing::Off)).ok()?;
+        let _watched = watchdog::watch(&trial.system, &trial.closed, trial.setup.engine_name());
+        drop(catch_panic(|| simulation.run_until(Time::MAX)));
+        simulation.scripted_plan()
+    };
+    trial.as_run(
+        trial.plan.script.as_ref().and_then(|_| fresh_thread::run(&*trial.system, scripted)).as_deref(),
+    )
 }
 
 /// Starts a simulation in the kernel that the caller steps through.

@@ -61,6 +61,8 @@ pub(crate) struct PlanDocument {
     order: Vec<[u64; 2]>,
     #[serde(default)]
     names: BTreeMap<String, NodeChoice>,
+    #[serde(default)]
+    script: Option<stormglass_plan::internal::script::PlannedScript>,
     faults: Vec<OpenPlannedFault>,
     operations: Vec<OperationLine>,
     /// A kept failure has these two beside its exact plan.
@@ -132,6 +134,7 @@ impl PlanDocument {
         it.order = self.order;
         it.faults = self.faults;
         it.names = self.names;
+        it.script = self.script;
         self.operations.into_iter().for_each(|line| line.add_to(&mut it));
         Ok(it)
     }

@@ -122,6 +122,9 @@ pub fn to_toml(plan: &Plan) -> Result<String, SavePlanError> {
         line(&mut text, "outages", outages)?;
     }
     line(&mut text, "timeline", timeline)?;
+    if let Some(script) = &plan.script {
+        line(&mut text, "script", script)?;
+    }
     line(&mut text, "network", network)?;
     line(&mut text, "disk", disk)?;
     if *wire {

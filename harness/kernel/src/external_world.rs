@@ -349,6 +349,7 @@ impl<S: System> ExternalWorld<S> {
                 | ControlEvent::Change { .. }
                 | ControlEvent::EndBoot
                 | ControlEvent::Quiet
+                | ControlEvent::Script
                 | ControlEvent::Heal => self.nemesis(),
             },
         }

@@ -454,6 +454,8 @@ fn nothing_reached(conditions: &[&str], points: &[&str], plan: &OpenPlan) -> Rea
 /// Points fire only while faults can be active.
 pub(crate) fn turn_on_points(reach: &mut Reach, listed: &[&str], plan: &OpenPlan) {
     for (point, &rate) in plan.buggify.iter().filter(|(point, _)| listed.contains(&&point[..])) {
-        reach.turn_on(point, rate, plan.timeline.warm_up, plan.timeline.heal);
+        // A script turns them on for its storms.
+        let until = if plan.script.is_some() { Time::ZERO } else { plan.timeline.heal };
+        reach.turn_on(point, rate, plan.timeline.warm_up, until);
     }
 }

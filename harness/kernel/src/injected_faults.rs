@@ -1,15 +1,20 @@
 //! The faults of the plan that have begun: which are active, and what each has done.
 
+use std::sync::Arc;
+
 use stormglass_core::excuse::Disturbance;
+use stormglass_core::figure::Figure;
 use stormglass_core::id::NodeId;
 use stormglass_core::random::CausalId;
 use stormglass_core::sorted::SortedSet;
 use stormglass_core::time::{Duration, Time};
 use stormglass_plan::engine::{BudgetExceeded, Effect, InjectedFault};
+use stormglass_plan::internal::script::SCRIPTED;
 use stormglass_plan::kind::OpenKind;
 use stormglass_plan::plan::OpenPlan;
 
 use crate::network::Network;
+use crate::script::ScriptState;
 
 #[derive(Clone, Debug)]
 pub(crate) struct InjectedFaults {
@@ -27,6 +32,10 @@ pub(crate) struct InjectedFaults {
     damaged: SortedSet<usize>,
     budget_exceeded: Option<BudgetExceeded>,
     pub(crate) preemptions: Vec<Preempted>,
+    /// Only if the plan has a script.
+    pub(crate) script: Option<Box<ScriptState>>,
+    /// The faults that must no longer begin, because the script has ended them.
+    pub(crate) withdrawn: SortedSet<usize>,
 }
 
 /// A thread of a program that was preempted.
@@ -44,10 +53,12 @@ pub struct Preempted {
 }
 
 impl InjectedFaults {
-    /// No fault has begun. The plan contains this number of faults.
-    pub(crate) fn new(faults: usize) -> InjectedFaults {
+    /// No fault has begun.
+    pub(crate) fn new(plan: &Arc<OpenPlan>) -> InjectedFaults {
         InjectedFaults {
-            active: vec![None; faults],
+            active: vec![None; plan.faults.len()],
+            script: ScriptState::of(plan),
+            withdrawn: SortedSet::new(),
             injected: Vec::new(),
             waiting: Vec::new(),
             cancelled: false,
@@ -85,6 +96,10 @@ impl InjectedFaults {
     /// When the last fault ended; `None` while one is active.
     pub(crate) fn calm_since(&self) -> Option<Time> {
         self.injected.iter().rev().try_fold(Time::ZERO, |last, injected| Some(last.max(injected.until?)))
+    }
+
+    pub(crate) fn add_figures(&self, figures: &mut Vec<Figure>) {
+        self.script.iter().for_each(|script| script.count_effects(&self.injected, figures));
     }
 
     pub(crate) fn into_all(self) -> (Vec<InjectedFault>, Option<BudgetExceeded>) {
@@ -179,6 +194,16 @@ impl InjectedFaults {
         self.cancelled
     }
 
+    /// Whether this fault may still begin. Those of a script are a part of the test, so they are never cancelled.
+    pub(crate) fn may_begin(&self, plan: &OpenPlan, fault: usize) -> bool {
+        !self.withdrawn.contains(&fault) && (!self.cancelled || plan.faults[fault].id >= SCRIPTED)
+    }
+
+    /// A script has damaged the data of this node on purpose, so the budget neither prevents nor excuses that.
+    pub(crate) fn note_damage(&mut self, node: usize) {
+        self.damaged.insert(node);
+    }
+
     /// Records that a fault may destroy the data of these nodes. The system survives losing `budget` of the nodes that it `may_lose`. If the
     /// budget is limited, this first removes the other nodes from the list. Otherwise it records when and why the budget was exceeded.
     pub(crate) fn damage(
@@ -189,6 +214,9 @@ impl InjectedFaults {
         on: &mut Vec<usize>,
         (budget, may_lose): (usize, &dyn Fn(NodeId) -> bool),
     ) {
+        if plan.faults[fault].id >= SCRIPTED {
+            return on.iter().for_each(|&node| self.note_damage(node));
+        }
         let nodes = plan.cluster.nodes();
         on.retain(|&node| {
             let fits = self.damaged.contains(&node) || self.damaged.len() < budget;

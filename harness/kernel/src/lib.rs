@@ -146,6 +146,7 @@ mod role_changes;
 mod operator;
 mod exchanges;
 mod points;
+mod script;
 mod message_kind;
 mod ledger;
 mod digest;
@@ -167,3 +168,11 @@ pub use network::Reset;
 #[doc(hidden)]
 pub use trace_buffer::Tap;
 pub use world::{FileSnapshot, HostSnapshot, HostStatus, World};
+
+/// What only the crates of Stormglass share. Nothing here is promised to other programs.
+#[doc(hidden)]
+pub mod internal {
+    pub use crate::script::STEP_MARK;
+    pub use crate::world::director::{Director, Held};
+    pub use crate::world::script::Steps;
+}

@@ -199,6 +199,9 @@ impl<S: System> MonitoredRun<S> {
 
     /// Processes events that are due by `limit`. Pauses after an event if there are this many verdicts, and then returns `true`.
     fn run(&mut self, limit: Time, verdicts: usize) -> bool {
+        if S::SCRIPT.is_some() && self.world.plan().script.is_some() && self.run_script(limit, verdicts) {
+            return true;
+        }
         let limit = limit.min(self.end_time());
         if let Some(by) = self.recovers_by.filter(|&by| by <= limit) {
             if self.process_events(by, verdicts) {
@@ -211,15 +214,27 @@ impl<S: System> MonitoredRun<S> {
         self.process_events(limit, verdicts)
     }
 
+    /// The same until the script has ended, because only then the times of the later phases are known.
+    fn run_script(&mut self, limit: Time, verdicts: usize) -> bool {
+        let is_paused = self.process_events(limit.min(self.world.plan().timeline.heal), verdicts);
+        let timeline = self.world.plan().timeline;
+        self.recovers_by = self.recovers_by.and(self.within).map(|within| recovery_time(timeline, within));
+        is_paused
+    }
+
     /// The event loop. Every system compiles it, so there is only one.
     fn process_events(&mut self, limit: Time, verdicts: usize) -> bool {
         let (mut paused, steps) = (false, StepCounter::of_this_thread());
+        let heal = self.world.plan().timeline.heal;
         self.world.hosts().confinement().shared().run(&mut || {
             while !self.stopped && self.world.process_next(limit) {
                 self.check_step();
                 steps.increment();
                 if self.monitors.verdicts().len() >= verdicts || stormglass_threads::was_refused() {
                     paused = !self.stopped;
+                    break;
+                }
+                if S::SCRIPT.is_some() && self.world.plan().timeline.heal != heal {
                     break;
                 }
             }

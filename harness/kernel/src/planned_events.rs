@@ -2,6 +2,7 @@
 
 use stormglass_core::random::{CausalId, Purpose};
 use stormglass_core::time::Time;
+use stormglass_plan::internal::script::waits_for_storm;
 use stormglass_plan::plan::OpenPlan;
 
 use crate::schedule::ControlEvent;
@@ -23,11 +24,17 @@ pub(crate) fn planned_events(
         push(boot.until, CausalId::from_u64(0), ControlEvent::EndBoot);
     }
     let from = from.unwrap_or(Time::ZERO);
+    if plan.script.is_some() {
+        // Only the end of the boot comes before it.
+        push(plan.timeline.warm_up, CausalId::from_u64(1), ControlEvent::Script);
+    }
     if plan.timeline.heal >= from {
         let id = CausalId::root(plan.seed_at(plan.timeline.heal), Purpose::Lifecycle).child(u64::MAX - 1);
         push(plan.timeline.heal, id, ControlEvent::Heal);
     }
-    for (fault, planned) in (0..).zip(&plan.faults).filter(|(_, planned)| planned.at >= from) {
+    for (fault, planned) in
+        (0..).zip(&plan.faults).filter(|(_, planned)| planned.at >= from && !waits_for_storm(plan, planned))
+    {
         let id = CausalId::root(plan.seed_at(planned.at), Purpose::Nemesis).child(planned.id);
         push(planned.at, id, ControlEvent::BeginFault { fault });
         // The end of a fault that waits for a leader or a trigger depends on when it begins.
@@ -40,6 +47,8 @@ pub(crate) fn planned_events(
 /// Whether [`planned_events`] has this event from this time on.
 pub(crate) fn is_planned_from(plan: &OpenPlan, from: Time, event: ControlEvent) -> bool {
     match event {
+        // A run can change its plan only before its script starts.
+        ControlEvent::Script => true,
         ControlEvent::Heal => plan.timeline.heal >= from,
         ControlEvent::BeginFault { fault } | ControlEvent::EndFault { fault } => {
             plan.faults[fault as usize].at >= from

@@ -15,6 +15,8 @@ const RECENT: u64 = 16;
 pub(crate) enum Waiter {
     Fault(u32),
     Operation(u32),
+    /// A wait of the script, by its number.
+    Script(u32),
 }
 
 #[derive(Clone, Debug, Default)]
@@ -82,6 +84,15 @@ impl Points {
     /// The faults that still wait will never begin.
     pub(crate) fn end_waiting(&mut self) {
         self.waiting.retain(|it| matches!(it.step, Waiter::Operation(_)));
+    }
+
+    pub(crate) fn forget(&mut self, step: Waiter) {
+        self.waiting.retain(|it| it.step != step);
+    }
+
+    /// From now on, it notices the unusual messages of this many nodes.
+    pub(crate) fn watch_kinds(&mut self, nodes: usize) {
+        self.sent.resize(nodes, SentKinds::default());
     }
 
     pub(crate) fn reach(&mut self, reached: Reached) {

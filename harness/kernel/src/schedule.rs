@@ -52,6 +52,8 @@ pub(crate) enum ControlEvent {
     Woken { host: u32 },
     /// A host has asked for a time without faults.
     Quiet,
+    /// The script starts, or a time has come for which it waits.
+    Script,
     /// A reset has removed the message that was here.
     Removed,
     /// The boot ends: the seed, the network and the disks of the plan apply.

@@ -53,6 +53,8 @@ mod lifecycle;
 mod changes;
 mod versions;
 mod noticing;
+pub(crate) mod script;
+pub(crate) mod director;
 mod host_events;
 mod roles;
 mod records;
@@ -135,7 +137,7 @@ impl<S: System> World<S> {
                 cluster,
             )),
             held: HeldMessages::new(),
-            faults: CompiledOnce(InjectedFaults::new(plan.faults.len())),
+            faults: CompiledOnce(InjectedFaults::new(&plan)),
             exchanges: has_triggers.then(|| CompiledOnce(Exchanges::default())),
             points,
             operator: (!plan.changes.steps.is_empty())
@@ -202,6 +204,7 @@ impl<S: System> World<S> {
         if !self.observations.is_empty() && !self.hosts.emits_are_passive() {
             self.update_roles();
         }
+        self.direct(false);
     }
 
     #[inline(never)]
@@ -228,7 +231,8 @@ impl<S: System> World<S> {
             ControlEvent::Change { change } => self.control().change_due(change, id),
             ControlEvent::Woken { host } if S::OPERATING_SYSTEM => self.notify(host, id, HostEvent::Woken),
             ControlEvent::Quiet => self.control().begin_quiet(id),
-            ControlEvent::Woken { .. } | ControlEvent::Removed => {}
+            ControlEvent::Script if S::SCRIPT.is_some() => self.script_steps().on_time(),
+            ControlEvent::Woken { .. } | ControlEvent::Script | ControlEvent::Removed => {}
             ControlEvent::EndBoot => {
                 self.schedule.end_boot(self.plan.seed);
                 self.network.set_links(&self.plan.network, &self.plan.cluster);
@@ -340,9 +344,10 @@ impl<S: System> World<S> {
         verdicts: Vec<Verdict>,
         recovery: Option<Recovery>,
     ) -> Run<S::Op, S::Ret> {
+        let mut figures = self.hosts.reach().figures();
+        self.faults.add_figures(&mut figures);
         let (injected_faults, beyond_budget) = self.faults.0.into_all();
         let trace = self.trace.map(|mut trace| into_trace(trace.take_events()));
-        let mut figures = self.hosts.reach().figures();
         self.ledger.role_changes.count(&self.system.configured_roles(), &injected_faults, &mut figures);
         let run = self.ledger.into_run(self.schedule.now());
         self.hosts.end(self.schedule.now());

@@ -44,6 +44,7 @@ impl OpenPlan {
             order,
             waits,
             names,
+            script,
         } = other;
         let is_same_world = (boot, format, wire, budget, limits)
             == (&self.boot, &self.format, &self.wire, &self.budget, &self.limits)
@@ -54,6 +55,7 @@ impl OpenPlan {
 
         // The turns of a change depend on the phases.
         if !is_same_world
+            || script.is_some() != self.script.is_some()
             || WATCHED.iter().any(|watches| watches(other) && !watches(self))
             || (*timeline != self.timeline && !changes.steps.is_empty())
         {
@@ -80,6 +82,10 @@ impl OpenPlan {
         }
         if *names != self.names {
             until = faults.first().map_or(until, |fault| until.min(fault.at));
+        }
+        // From its start on, a script changes the plan of its run.
+        if script.is_some() {
+            until = until.min(timeline.warm_up);
         }
         if *quiet_end != self.quiet_end {
             until = until.min(timeline.heal);

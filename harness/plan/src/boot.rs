@@ -86,6 +86,7 @@ pub(crate) fn is_disturbed(scenario: &OpenScenario, seed: Seed, facts: Facts) ->
         && scenario.nemesis.is_some()
         && scenario.phases.warm_up == Phases::default().warm_up
         && !has_bounds(scenario)
+        && scenario.script.is_none()
 }
 
 /// Moves the first drawn fault that waits for nothing to the first start, and lets the first preemption begin with the run. The faults are in order.

@@ -1,5 +1,7 @@
 //! Draws a plan from a scenario and a seed. All choices that are made before a run are made here.
 
+mod scripted;
+
 use stormglass_core::facts::Facts;
 use stormglass_core::numbered::sort_by_key;
 use stormglass_core::random::{Purpose, Seed};
@@ -112,6 +114,7 @@ fn draw(
         return Err(problem);
     }
     scenario.draw_modes(seed, system.facts);
+    scripted::prepare(&mut scenario);
     let scenario = &scenario;
     let storm = &mut Storm::draw(scenario, seed, system.facts);
     let cluster = environment::cluster(&storm.members, seed);
@@ -122,6 +125,8 @@ fn draw(
     if is_disturbed {
         storm.phases.chaos += std::mem::take(&mut storm.phases.warm_up);
     }
+    let drawn_for = storm.clone();
+    scripted::widen(storm, scenario);
     let timeline = storm.phases.timeline();
     let clients = cluster.clients().count() as u32;
     let mut faults = timed_faults(&scenario.faults, seed, &timeline);
@@ -135,10 +140,13 @@ fn draw(
         let participants =
             Participants { nodes, clients, leaders, facts, has_conditions, may_lose_a_copy, features };
         let kinds = &nemesis.kinds_for(&participants);
+        let (storm, timeline) = (&drawn_for, drawn_for.phases.timeline());
         let source =
             FaultSource { kinds, nemesis, seed, storm, timeline, participants, nodes: cluster.nodes() };
         faults.extend(source.draw());
-        source.roll_out(scenario, &system.mixed_settings, &mut changes);
+        if scenario.script.is_none() {
+            source.roll_out(scenario, &system.mixed_settings, &mut changes);
+        }
     }
     if let (Some(outages), Some(topology)) = (scenario.outages, &scenario.topology) {
         faults.extend(outages.draw(topology, seed, &timeline));
@@ -186,7 +194,9 @@ fn draw(
         order: Vec::new(),
         waits: Default::default(),
         names: Default::default(),
+        script: None,
     };
+    scripted::complete(&mut plan, scenario, drawn_for.phases.chaos);
     let is_free = scenario.network.is_none() && scenario.phases.finish == Phases::default().finish;
     if system.facts.has_operating_system && has_storm && is_free && scenario.availability.is_none() {
         plan.timeline.end = plan.timeline.end.max(end_of_final_reads(&plan));

@@ -115,14 +115,19 @@ fn sparse_ids(nodes: u32, seed: Seed) -> impl Iterator<Item = NodeId> {
     })
 }
 
-/// Whether the scenario draws faults. A calm nemesis draws none, and leaves the network and the disks good.
+/// Whether the scenario draws faults.
 pub(crate) fn has_storm(scenario: &OpenScenario) -> bool {
     scenario.nemesis.as_ref().is_some_and(|nemesis| !nemesis.kinds(scenario.features()).is_empty())
 }
 
+/// Whether the network and the disks are drawn. With a calm nemesis or a script, they are good.
+fn is_rough(scenario: &OpenScenario) -> bool {
+    has_storm(scenario) && scenario.script.is_none()
+}
+
 /// The network without faults.
 pub(crate) fn network(scenario: &OpenScenario, seed: Seed) -> Network {
-    match (&scenario.network, has_storm(scenario)) {
+    match (&scenario.network, is_rough(scenario)) {
         (Some(network), _) => network.clone(),
         (None, false) => Network::default(),
         (None, true) => Network {
@@ -139,7 +144,7 @@ pub(crate) fn network(scenario: &OpenScenario, seed: Seed) -> Network {
 
 /// The disks without faults.
 pub(crate) fn disk(scenario: &OpenScenario, seed: Seed) -> Disks {
-    let default = match has_storm(scenario) {
+    let default = match is_rough(scenario) {
         false => Disks::default(),
         true => Disks {
             sync: sync(&mut draws(seed, "sync")),

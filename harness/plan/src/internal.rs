@@ -1,6 +1,7 @@
 //! What only the crates of Stormglass share. Nothing here is promised to other programs.
 
 pub mod points;
+pub mod script;
 pub mod secrets;
 
 use serde::{Deserialize, Serialize};

@@ -59,6 +59,12 @@ impl Display for Page<'_> {
             writeln!(f)?;
         }
         phases(&plan.timeline, f)?;
+        if let Some(host) = crate::internal::script::host_of(plan) {
+            writeln!(
+                f,
+                "script    runs on {host}, and ends the chaos phase; drawn faults wait for its storms"
+            )?;
+        }
         faults(plan, f)?;
         for (index, change) in plan.changes.steps.iter().enumerate() {
             let heading = if index == 0 { "changes" } else { "" };

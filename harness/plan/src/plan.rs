@@ -17,6 +17,7 @@ use stormglass_core::time::{Duration, Time};
 use crate::boot::Boot;
 use crate::change::Changes;
 use crate::fault::OpenFault;
+use crate::internal::script::{PlannedScript, REPEATED};
 use crate::latency::Latency;
 use crate::operation::Op;
 use crate::outages::Outages;
@@ -96,6 +97,9 @@ pub struct OpenPlan {
     pub waits: BTreeMap<u64, Trigger>,
     /// How the nodes are chosen that targets call by a name.
     pub names: BTreeMap<String, NodeChoice>,
+    /// Set if a script drives the faults.
+    #[doc(hidden)]
+    pub script: Option<PlannedScript>,
 }
 
 impl OpenPlan {
@@ -178,7 +182,7 @@ impl OpenPlannedFault {
 }
 
 pub(crate) const fn timed_index(id: u64) -> Option<u64> {
-    (id / TIMED).checked_sub(1)
+    if id < REPEATED { (id / TIMED).checked_sub(1) } else { None }
 }
 
 pub(crate) const fn is_zero(count: &u64) -> bool {

@@ -88,6 +88,9 @@ pub struct OpenScenario {
     pub known: Vec<KnownFailure>,
     /// What the system promises to survive. Failures that need more do not fail a sweep. If it is empty, every failure counts.
     pub promises: Vec<Hazard>,
+    /// Set if a script drives the faults.
+    #[doc(hidden)]
+    pub script: Option<crate::internal::script::Script>,
 }
 
 /// A bug of the system that is known. Its violations are counted apart, and do not fail the run. Other violations still do.
@@ -319,6 +322,7 @@ impl OpenScenario {
     /// Whether faults or changes have fixed times, which a storm must not cut off. Hosts of programs have their changes among their settings.
     pub(crate) fn has_fixed_times(&self, facts: stormglass_core::facts::Facts) -> bool {
         !self.faults.is_empty()
+            || self.script.is_some()
             || self.changes != Changes::default()
             || facts.has_operating_system && self.params.contains_key("change")
     }

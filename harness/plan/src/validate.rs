@@ -10,4 +10,5 @@ mod references;
 mod modes;
 mod scenario;
 mod size;
+pub(crate) mod script;
 mod triggers;

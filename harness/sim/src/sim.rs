@@ -13,7 +13,7 @@
 //! sim.run();
 //! ```
 //!
-//! [`Sim`] collects the functions, and each of them gets a [`Context`].
+//! [`Sim`] collects the functions, and each of them gets a [`Context`]. With a [`Script`], the test decides when faults begin and end.
 //!
 //! # Warnings
 //!
@@ -67,6 +67,7 @@ mod exposure;
 mod repeating;
 mod returns;
 mod round;
+mod script;
 mod slow_rounds;
 mod standstill;
 mod system;
@@ -75,4 +76,5 @@ pub use builder::Sim;
 pub use context::Context;
 pub use envelope::{Message, Sender};
 pub use round::Round;
+pub use script::{ActiveFault, HeldMessage, Members, Script, StoppedDisk};
 pub use system::{SimSystem, Value};

@@ -17,9 +17,9 @@ use crate::serving::{self, Absence};
 use crate::simulation::FinishedRun;
 use crate::whole_run::WholeRun;
 
-/// The cases of a warning, whose text takes the place of the check. It is shown if some are excused, and none is judged.
+/// The cases of a warning.
 #[doc(hidden)]
-pub const WARNED: &str = "runs with this warning";
+pub const WARNED: &str = stormglass_core::internal::WARNED;
 
 pub(crate) type OwnFigures<S> = fn(&WholeRun<'_, S>) -> Vec<Figure>;
 pub(crate) type MeasuredFigures<S> = fn(&WholeRun<'_, S>, &Measures) -> Vec<Figure>;

@@ -18,7 +18,7 @@ use stormglass_core::verdict::Verdict;
 use stormglass_kernel::{Answer, HostSnapshot, MonitoredRun};
 use stormglass_plan::engine::{BudgetExceeded, Digest, InjectedFault, Recovery, Run, Stats};
 use stormglass_plan::internal::points::Reached;
-use stormglass_plan::plan::Plan;
+use stormglass_plan::plan::{OpenPlan, Plan};
 use stormglass_plan::problem::Problem;
 use stormglass_plan::workload::Operations;
 
@@ -155,6 +155,12 @@ pub trait Simulation {
     /// When a node became leader last.
     #[doc(hidden)]
     fn last_election(&self) -> Option<Time> {
+        None
+    }
+
+    /// The plan with the faults and the phases that its script has chosen so far; `None` if it has no script.
+    #[doc(hidden)]
+    fn scripted_plan(&self) -> Option<Arc<OpenPlan>> {
         None
     }
 
@@ -314,6 +320,10 @@ where
 
     fn last_election(&self) -> Option<Time> {
         self.world().last_election()
+    }
+
+    fn scripted_plan(&self) -> Option<Arc<OpenPlan>> {
+        self.world().scripted_plan()
     }
 
     fn as_any_mut(&mut self) -> Option<&mut dyn std::any::Any> {

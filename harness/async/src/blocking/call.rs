@@ -4,7 +4,7 @@ use std::cell::{Cell, RefCell};
 use std::panic::{AssertUnwindSafe, catch_unwind, resume_unwind};
 use std::rc::Rc;
 use std::sync::Arc;
-use std::task::Poll;
+use std::task::{Poll, Waker};
 use std::{io, ptr, thread};
 
 #[cfg(not(all(windows, target_arch = "aarch64")))]
@@ -41,6 +41,8 @@ thread_local! {
 struct Call {
     boot: Arc<Boot>,
     disk: Box<dyn NodeDisk>,
+    /// That of the task which has resumed the code.
+    waker: RefCell<Waker>,
     abandoned: Cell<bool>,
     /// Since the code was last resumed.
     calls: Cell<usize>,
@@ -101,10 +103,11 @@ impl Running<'_> {
         self.call.written_bytes.update(|written| written + bytes);
     }
 
-    /// Suspends the code until `poll`, which is called once per step, is ready.
-    pub(super) fn wait<T>(self, mut poll: impl FnMut() -> Poll<T>) -> io::Result<T> {
+    /// Suspends the code until `poll` is ready.
+    pub(super) fn wait<T>(self, mut poll: impl FnMut(&Waker) -> Poll<T>) -> io::Result<T> {
         loop {
-            if let Poll::Ready(value) = poll() {
+            let waker = self.call.waker.borrow().clone();
+            if let Poll::Ready(value) = poll(&waker) {
                 return Ok(value);
             }
             switching(|| self.yielder.suspend(()));
@@ -125,6 +128,7 @@ impl Stack {
         let call = Rc::new(Call {
             boot,
             disk,
+            waker: Waker::noop().clone().into(),
             abandoned: false.into(),
             calls: 0.into(),
             written_bytes: 0.into(),
@@ -142,7 +146,8 @@ impl Stack {
         Stack { call, coroutine: Some(coroutine) }
     }
 
-    pub(super) fn poll(&mut self) -> Poll<()> {
+    pub(super) fn poll(&mut self, waker: &Waker) -> Poll<()> {
+        self.call.waker.borrow_mut().clone_from(waker);
         let ended = Progress::count(|| self.resume());
         // First, because a panic of the code may only be a consequence.
         self.call.boot.assert_single_thread();

@@ -3,7 +3,7 @@
 use std::io::Result;
 use std::pin::pin;
 use std::sync::Arc;
-use std::task::{Context, Waker};
+use std::task::Context;
 
 use stormglass_core::disk::SyncTarget;
 
@@ -46,6 +46,6 @@ impl Io {
     /// Blocks until a future, such as `cx.recv()` or `cx.sleep(…)`, is ready. Fails if the node crashes first.
     pub fn wait<F: Future>(&self, future: F) -> Result<F::Output> {
         let mut future = pin!(future);
-        enter(&self.boot, |call| call.wait(|| future.as_mut().poll(&mut Context::from_waker(Waker::noop()))))
+        enter(&self.boot, |call| call.wait(|waker| future.as_mut().poll(&mut Context::from_waker(waker))))
     }
 }

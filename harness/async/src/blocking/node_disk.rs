@@ -64,7 +64,7 @@ impl<S: System> NodeDisk for AsyncContext<S> {
             SyncTarget::File(file) => disk.sync(file),
             SyncTarget::Directory => disk.sync_directory(),
         });
-        call.wait(|| self.poll_sync(sync))?.map_err(standard)
+        call.wait(|waker| self.poll_sync(sync, waker))?.map_err(standard)
     }
 }
 

@@ -106,7 +106,7 @@ fn result(
     check: &str,
     SingleCheckRun { judged, work, answers, preemptions, panicked }: SingleCheckRun,
 ) -> CheckResult {
-    let plan = &*trial.plan;
+    let plan = &*judged.as_ref().map_or(&trial.plan, |judged| &judged.plan).clone();
     let observed = judged.as_ref().ok().filter(|_| trial.system.facts().is_costly).map(|judged| {
         let ids = planned(plan, &*judged.run.history, &judged.outline);
         Observed::new(plan, judged, &ids, (&answers, preemptions), judged.violation(check))

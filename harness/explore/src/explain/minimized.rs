@@ -232,7 +232,7 @@ impl Minimizing<'_> {
     ) -> Result<Minimized, Problem> {
         diagnosis::add(small, &mut report, false);
         Ok(Minimized {
-            change: Change { before: Size::of_open(&self.trial.plan), after: Size::of_open(&small.plan) },
+            change: Change { before: size(self.trial)?, after: size(small)? },
             signature: smallest.finding.signature,
             kinds: small.plan.faults.iter().filter_map(|fault| fault.inject.kind().closed()).collect(),
             runs: smallest.runs,
@@ -242,6 +242,22 @@ impl Minimizing<'_> {
             moment,
         })
     }
+}
+
+/// With a script, it is the size of the run, which uses only a part of the plan and adds faults to it.
+fn size(trial: &Trial) -> Result<Size, Problem> {
+    let size = Size::of_open(&trial.plan);
+    if trial.plan.script.is_none() {
+        return Ok(size);
+    }
+    let Report { invoked, faults, stats, .. } = run_catching_panics(trial, Tracing::Off)?;
+    Ok(Size {
+        operations: invoked,
+        faults,
+        clients: size.clients - 1,
+        span: stats.ended.since(Time::ZERO),
+        ..size
+    })
 }
 
 /// The plan as it is kept: it names its engine, counts only this check, and says what it expects.

@@ -172,7 +172,8 @@ type Span = RangeInclusive<Time>;
 
 pub(crate) fn record(mut trial: Trial, messages: Messages) -> Result<(Recording, Incident), Problem> {
     (trial.setup.measures, trial.modes) = (true, Default::default());
-    let (trial, plan) = (&trial, &*trial.plan);
+    let (trial, described) = (&trial, &*crate::run::described(&trial));
+    let plan = &*described.plan;
     if let Messages::Between(from, _) = messages
         && from >= plan.timeline.end
     {
@@ -190,7 +191,7 @@ pub(crate) fn record(mut trial: Trial, messages: Messages) -> Result<(Recording,
         if (messages != Messages::Selected || report.stats.events > SHORT)
             && let Ok(simulation) = catch_panic(|| start_again(&trial.system, &trial.closed, Tracing::Off))
         {
-            return Ok(record_excerpts(trial, report, simulation, messages));
+            return Ok(record_excerpts([trial, described], report, simulation, messages));
         }
     }
     let report = Report { trace: None, ..run_catching_panics(trial, Tracing::On)? };
@@ -206,14 +207,14 @@ pub(crate) fn record(mut trial: Trial, messages: Messages) -> Result<(Recording,
         }
         Some(simulation)
     });
-    simulation.iter().for_each(|simulation| survey.note_losses(trial, &report, &**simulation));
+    simulation.iter().for_each(|simulation| survey.note_losses(described, &report, &**simulation));
     let recording = recorder.finish(report, simulation.as_deref(), &[Time::ZERO..=Time::MAX]);
-    let traffic = simulation.map(|simulation| traffic(trial, simulation)).unwrap_or_default();
+    let traffic = simulation.map(|simulation| traffic(described, simulation)).unwrap_or_default();
     Ok((recording, survey.into_incident(traffic, messages, None)))
 }
 
 fn record_excerpts(
-    trial: &Trial,
+    [trial, described]: [&Trial; 2],
     mut report: Report,
     mut simulation: Box<dyn Simulation>,
     messages: Messages,
@@ -226,11 +227,14 @@ fn record_excerpts(
     }
     let moments =
         excerpts::Moments::of(&report, simulation.history(), simulation.injected_faults(), &survey.marks);
-    survey.note_losses(trial, &report, &*simulation);
-    let traffic = traffic(trial, simulation);
+    survey.note_losses(described, &report, &*simulation);
+    let traffic = traffic(described, simulation);
     let (recording, spans) = match messages {
-        Messages::Between(from, until) => record_spans(trial, &report, &survey, messages, &[from..=until]),
-        _ => moments.record(&survey, |spans| record_spans(trial, &report, &survey, messages, spans)),
+        Messages::Between(from, until) => {
+            record_spans(trial, &described.plan, &report, &survey, messages, &[from..=until])
+        }
+        _ => moments
+            .record(&survey, |spans| record_spans(trial, &described.plan, &report, &survey, messages, spans)),
     };
     (recording, survey.into_incident(traffic, messages, Some(spans)))
 }
@@ -238,12 +242,12 @@ fn record_excerpts(
 /// Also returns the times that were recorded, which are fewer if the recorder became full.
 fn record_spans(
     trial: &Trial,
+    plan: &OpenPlan,
     report: &Report,
     survey: &Survey,
     messages: Messages,
     spans: &[Span],
 ) -> (Recording, Vec<Span>) {
-    let plan = &*trial.plan;
     let steps = spans.iter().map(|span| survey.steps_in(span)).sum();
     let snapshots = Snapshots::of_excerpts(report, plan.cluster.len(), steps);
     let mut recorder = Recorder::new(plan, messages, snapshots, Tidier::new(&*trial.setup.subject));

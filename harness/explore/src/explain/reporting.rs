@@ -40,13 +40,13 @@ impl Repeatable for Trial {
     }
 
     fn report(&self, tracing: Tracing) -> Result<Report, Problem> {
-        let plan = &*self.plan;
-        let (run, mut events) = run::run(self, tracing, Probe::default());
-        let mut judged = self.judge(run);
+        let (run, mut events, scripted) = run::run(self, tracing, Probe::default());
+        let described = self.as_run(scripted.as_deref());
+        let (plan, mut judged) = (&*described.plan, described.judge(run, self));
         let failures = judged.verdicts.len();
         known::remove(self, &mut judged.verdicts, &mut judged.run.figures);
         let is_accepted = judged.verdicts.len() < failures;
-        evidence::record(self, &mut judged, is_accepted);
+        evidence::record(&described, &mut judged, is_accepted);
         let JudgedRun { mut run, outline, verdicts, measures, expected_loss, .. } = judged;
         let effects = effects(plan, &run, &outline);
         let (liveness, safety): (Vec<&Verdict>, _) = verdicts.iter().partition(|it| is_about_liveness(it));
@@ -100,7 +100,7 @@ impl Repeatable for Trial {
                 Vec::new(),
                 |measures| {
                     figures::common(
-                        &self.closed,
+                        &described.closed,
                         &outline,
                         measures.as_ref().ok(),
                         self.setup.subject.finds_losses(),
@@ -125,7 +125,7 @@ impl Repeatable for Trial {
 
     fn start(&self) -> Result<(Arc<Plan>, Box<dyn Simulation>), Problem> {
         self.setup.needs_kernel("scraped")?;
-        Ok((self.closed.clone(), run::start(self, Tracing::Off)))
+        Ok((run::described(self).closed.clone(), run::start(self, Tracing::Off)))
     }
 }
 

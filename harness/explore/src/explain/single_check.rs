@@ -103,9 +103,10 @@ pub(crate) fn observe_single_check(
         (answers, preemptions) = (simulation.answers().to_vec(), simulation.preemptions());
         let simulation = running.take().expect("the simulation was stored above");
         observe(&*simulation);
+        let scripted = simulation.scripted_plan();
         let run = if violated { simulation.stop() } else { simulation.finish() };
         drop(watched);
-        let mut judged = trial.judge(run);
+        let mut judged = trial.as_run(scripted.as_deref()).judge(run, trial);
         if !can_stop {
             known::remove(trial, &mut judged.verdicts, &mut Vec::new());
         }

@@ -199,12 +199,13 @@ pub(crate) fn last_steps(trial: &Trial) -> Option<LastSteps> {
 }
 
 fn steps_before_panic(trial: &Trial, simulation: &mut dyn Simulation, at: Time) -> LastSteps {
+    let trial = trial.as_run(simulation.scripted_plan().as_deref());
     let (plan, events) = (&*trial.plan, &simulation.take_events());
     let without_each_fault = trial.contrast.iter().flat_map(|it| it.without_each_fault.clone()).collect();
     let (history, injected_faults) = (simulation.history(), simulation.injected_faults());
     let (outline, contrast) = (&history.outline(), &Contrast { without_each_fault, ..Contrast::default() });
     let details = &ViolationDetails::default();
-    let (vocabulary, names) = (&Vocabulary::default(), &HostNames::default());
+    let (vocabulary, names) = (&Vocabulary::default(), &trial.host_names());
     let run =
         TracedRun { plan, history, outline, injected_faults, events, contrast, details, vocabulary, names };
     let violation = Violation { at: Some(at), ..Violation::new(PANIC, "") };

@@ -129,6 +129,9 @@ fn symptoms(trial: &Trial) -> Vec<Symptom> {
 }
 
 fn no_fault(trial: &Trial) -> Needs {
+    if trial.plan.script.is_some() {
+        return Needs { hazards: Vec::new(), text: "only the steps of its script".to_owned() };
+    }
     let has_steps = !trial.plan.changes.steps.is_empty() || trial.plan.params.contains_key("change");
     let remark = match (has_steps, trial.plan.faults.is_empty()) {
         (true, _) => " (an operator's steps remain)",

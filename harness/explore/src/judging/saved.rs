@@ -31,7 +31,7 @@ pub(super) fn add_warnings(trial: &Trial, run: &mut FinishedRun, outline: &Outli
 /// A minimized plan ends with the operation that has shown its failure. A program that has only become slower does not answer that in time.
 /// During a fault, an error can be the correct answer.
 fn unanswered_end(trial: &Trial, run: &FinishedRun, outline: &Outline) -> Option<String> {
-    let due = trial.plan.operations.last()?;
+    let due = trial.plan.operations.last().filter(|_| trial.plan.script.is_none())?;
     let last = outline.operations().iter().rfind(|it| it.client == due.client && it.invoked.at >= due.at);
     let is_calm =
         |at| run.injected_faults.iter().all(|it| at < it.at || it.until.is_some_and(|end| end < at));

@@ -60,10 +60,10 @@ impl Ground {
         self.plan().faults.iter().any(|it| it.timed().is_some())
     }
 
-    /// Whether the user has written faults or changes, which the plan may have lost.
+    /// Whether the user has written a script, or faults or changes, which the plan may have lost.
     pub(super) fn has_premise(&self) -> bool {
         let is_drill = |it: &OpenScenario| !it.faults.is_empty() || !it.changes.steps.is_empty();
-        self.has_written_faults() || self.scenario().is_some_and(is_drill)
+        self.plan().script.is_some() || self.has_written_faults() || self.scenario().is_some_and(is_drill)
     }
 
     /// Whether the check reports a lack of service or of delivery, which any system shows if it gets too little time.
@@ -77,7 +77,9 @@ impl Ground {
     pub(super) fn freedom(&self) -> Freedom {
         if [AVAILABILITY.name, WITHIN_BOUNDS.name, "vacuity"].contains(&&self.check[..]) {
             Freedom::None
-        } else if self.has_premise() && (self.exact.is_assertion(&self.check) || self.needs_time()) {
+        } else if self.plan().script.is_some()
+            || self.has_premise() && (self.exact.is_assertion(&self.check) || self.needs_time())
+        {
             if self.has_its_premise() { Freedom::Seed } else { Freedom::None }
         } else {
             Freedom::Steps

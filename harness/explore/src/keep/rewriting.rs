@@ -256,7 +256,10 @@ impl Rewriter<'_> {
     fn peers(&self, node: NodeId) -> Vec<NodeId> {
         let names = self.ground.exact.host_names().0;
         let program = |node: NodeId| {
-            names.iter().find(|it| it.0 == node).map(|it| it.1.trim_end_matches(char::is_numeric))
+            names
+                .iter()
+                .find(|it| it.0.node() == Some(node))
+                .map(|it| it.1.trim_end_matches(char::is_numeric))
         };
         self.ground
             .plan()

@@ -108,6 +108,8 @@ fn run(ground: &Ground, trial: &Trial, copies: &mut Copies) -> Outcome {
             simulation
         };
         observe_single_check(trial, check, begin, &mut |it: &dyn Simulation| {
+            let scripted = it.scripted_plan();
+            let plan = scripted.as_deref().unwrap_or(plan);
             outcome.facts = facts(plan, it.injected_faults(), &it.history().outline(), it.last_election());
             (outcome.ended, outcome.faults, outcome.reached) =
                 (it.now(), it.injected_faults().to_vec(), it.reached());

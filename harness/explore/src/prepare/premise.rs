@@ -13,7 +13,9 @@ impl Trial {
     /// Whether this check is an assertion of the user, whatever faults or planted bug the plan has. The monitors of the shipped systems
     /// count too, because these are written like any other system.
     pub(crate) fn is_assertion(&self, check: &str) -> bool {
-        if [PANIC, ABORT, stormglass_plan::change::CHECK].contains(&check) {
+        if [PANIC, ABORT, stormglass_plan::change::CHECK, stormglass_plan::internal::script::CHECK]
+            .contains(&check)
+        {
             return true;
         }
         let subject = &self.setup.subject;

@@ -5,6 +5,7 @@ use std::sync::Arc;
 use stormglass_core::random::Seed;
 use stormglass_plan::boot::are_shared;
 use stormglass_plan::configure::known_roles;
+use stormglass_plan::internal::script;
 use stormglass_plan::nemesis::{Profile, Shape};
 use stormglass_plan::problem::Problem;
 use stormglass_plan::scenario::{OpenScenario, Scenario};
@@ -37,6 +38,15 @@ impl Prepared {
         expand_exceptions(&checks, &mut scenario.checks)?;
         known_checks(&checks, &migrations, scenario.checks.as_deref(), Some(&scenario.expect))?;
         reject_unmeasured(&**subject, &scenario)?;
+        if scenario.script.is_some()
+            && scenario.checks.as_ref().is_some_and(|names| names.iter().all(|it| it != script::CHECK))
+        {
+            return Err(Problem::new(
+                "checks",
+                "the check `script` is off, so the script could fail unnoticed",
+            )
+            .help("turn it on"));
+        }
         support::check_faults(
             &**subject,
             &*system,
@@ -93,6 +103,7 @@ impl Prepared {
             logs: None,
         };
         let measures_waits = system.facts().has_operating_system
+            && scenario.script.is_none()
             && scenario.nemesis.as_ref().is_some_and(|it| it.timers.is_none());
         scenario.follow_timers_of(&subject.settings(), &|path| migrations.is_without_effect(path));
         if let Some(nemesis) = scenario.nemesis.as_mut().filter(|_| system.judges_waits()) {

@@ -91,6 +91,11 @@ pub(crate) fn check_plan(
     plan: &OpenPlan,
     closed: &Plan,
 ) -> Result<(), Problem> {
+    if plan.script.is_some()
+        && subject.checks().iter().all(|it| it.name != stormglass_plan::internal::script::CHECK)
+    {
+        return Err(Problem::new("script", "the plan was made for a script, and the test has none"));
+    }
     system.check_cluster(closed)?;
     plan.check_buggify(&system.buggify_points())?;
     check_faults(subject, system, "faults", &mut plan.faults.iter().map(|it| &it.inject))?;

@@ -1,5 +1,6 @@
 //! Everything that belongs to one seed.
 
+use std::borrow::Cow;
 use std::sync::Arc;
 
 use stormglass_core::sorted::SortedSet;
@@ -8,6 +9,7 @@ use stormglass_kernel::Kernel;
 use stormglass_logging::Directives;
 use stormglass_plan::engine::Engine as _;
 use stormglass_plan::hazard::Hazard;
+use stormglass_plan::internal::script;
 use stormglass_plan::plan::{OpenPlan, Plan};
 use stormglass_plan::problem::Problem;
 use stormglass_subject::{AnySystem, ConfiguredSystem, EngineInfo};
@@ -83,6 +85,14 @@ impl Trial {
         })
     }
 
+    /// The trial with the faults and the phases of a [scripted plan](stormglass_subject::Simulation::scripted_plan). It describes that run, and must not run itself.
+    pub(crate) fn as_run(&self, scripted: Option<&OpenPlan>) -> Cow<'_, Trial> {
+        let Some(scripted) = scripted else { return Cow::Borrowed(self) };
+        let mut plan = scripted.clone();
+        (plan.cluster, plan.checks) = (self.plan.cluster.clone(), self.plan.checks.clone());
+        Cow::Owned(Trial { closed: Arc::new(plan.clone().into()), plan: Arc::new(plan), ..self.clone() })
+    }
+
     /// The same trial without the planted bug; `None` if it has none.
     pub(crate) fn correct_version(&self) -> Result<Option<Trial>, Problem> {
         let mut plan = OpenPlan::clone(&self.plan);
@@ -96,7 +106,16 @@ impl Trial {
     }
 
     pub(crate) fn host_names(&self) -> HostNames {
-        HostNames(self.setup.subject.vocabulary(&self.closed).names)
+        let nodes = self
+            .setup
+            .subject
+            .vocabulary(&self.closed)
+            .names
+            .into_iter()
+            .map(|(node, name)| (node.into(), name));
+        HostNames(
+            nodes.chain(script::host_of(&self.plan).map(|host| (host, script::CHECK.to_owned()))).collect(),
+        )
     }
 
     /// The plan, formatted for reading. Its modes are listed before the cluster.

@@ -101,7 +101,12 @@ impl Copies {
 /// When the first operation or fault of a plan is due. Until then, its run is that of many other plans.
 pub(crate) fn first_planned(plan: &OpenPlan) -> Time {
     let firsts = [plan.operations.first().map(|it| it.at), plan.faults.first().map(|it| it.at)];
-    firsts.into_iter().flatten().min().unwrap_or(plan.timeline.end)
+    firsts
+        .into_iter()
+        .flatten()
+        .chain(plan.script.as_ref().map(|_| plan.timeline.warm_up))
+        .min()
+        .unwrap_or(plan.timeline.end)
 }
 
 /// The run after all events up to this time.

@@ -46,7 +46,7 @@ impl Prepared {
         let run =
             calm.ok().and_then(|calm| catch_panic(|| super::run(&calm, Tracing::Off, Probe::default())).ok());
         let wait = |figure: &Figure| if let Key::Wait(limit) = figure.key() { Some(limit) } else { None };
-        run.iter().flat_map(|(run, _)| &run.figures).filter_map(wait).collect()
+        run.iter().flat_map(|(run, ..)| &run.figures).filter_map(wait).collect()
     }
 }
 

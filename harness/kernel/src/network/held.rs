@@ -3,11 +3,14 @@
 use stormglass_core::id::Address;
 use stormglass_core::random::CausalId;
 use stormglass_core::system::System;
+use stormglass_core::time::Time;
 
 #[derive(Clone)]
 pub(crate) struct HeldMessages<S: System> {
     /// In the order in which they were sent.
     messages: Vec<HeldMessage<S>>,
+    /// When the last message arrives that a script has released.
+    pub(crate) last_arrival: Time,
 }
 
 #[derive(Clone)]
@@ -22,7 +25,7 @@ pub(crate) struct HeldMessage<S: System> {
 
 impl<S: System> HeldMessages<S> {
     pub(crate) const fn new() -> HeldMessages<S> {
-        HeldMessages { messages: Vec::new() }
+        HeldMessages { messages: Vec::new(), last_arrival: Time::ZERO }
     }
 
     #[inline]
@@ -32,6 +35,14 @@ impl<S: System> HeldMessages<S> {
 
     pub(crate) fn hold(&mut self, message: HeldMessage<S>) {
         self.messages.push(message);
+    }
+
+    pub(crate) fn all(&self) -> &[HeldMessage<S>] {
+        &self.messages
+    }
+
+    pub(crate) fn take(&mut self, id: CausalId) -> Option<HeldMessage<S>> {
+        self.messages.extract_if(.., |held| held.id == id).next()
     }
 
     /// Removes and returns the messages of the faults for which `is_released` returns `true`.

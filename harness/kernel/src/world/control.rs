@@ -27,6 +27,7 @@ use crate::trace_buffer::TraceBuffer;
 
 /// The parts of a world that do not depend on its system.
 pub(super) struct Parts<'w> {
+    pub(super) plan: &'w mut Arc<OpenPlan>,
     pub(super) hosts: &'w mut Machines,
     pub(super) network: &'w mut Network,
     pub(super) faults: &'w mut InjectedFaults,

@@ -28,6 +28,7 @@ impl<S: System> World<S> {
 impl<S: System> Control for World<S> {
     fn parts(&mut self) -> Parts<'_> {
         Parts {
+            plan: &mut self.plan,
             hosts: &mut self.hosts,
             network: &mut self.network,
             faults: &mut self.faults,

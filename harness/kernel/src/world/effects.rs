@@ -9,6 +9,7 @@ use stormglass_plan::fault::Release;
 
 use super::{Observation, World};
 use crate::schedule::{ControlEvent, Event};
+use crate::script::STEP_MARK;
 
 /// The step whose effects are executed.
 #[derive(Clone, Copy)]
@@ -202,6 +203,7 @@ impl<S: System> World<S> {
             }
             Effect::Emit(event) => self.emit(step, event),
             Effect::Complete(outcome) => self.complete_operation(step, id, outcome),
+            Effect::Point(label) if S::SCRIPT.is_some() && label == STEP_MARK => self.direct(true),
             Effect::Point(label) => {
                 if !self.held.is_empty() {
                     self.release(&|_, until| matches!(until, Release::Point(point) if point == label));

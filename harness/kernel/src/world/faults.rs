@@ -8,6 +8,7 @@ use stormglass_core::internal::event::Note;
 use stormglass_core::random::{CausalId, Draws, Purpose};
 use stormglass_core::trace::Kind;
 use stormglass_plan::fault::{BitRot, MisdirectedWrite, OpenFault, ReadError, Target};
+use stormglass_plan::internal::script::SCRIPTED;
 use stormglass_plan::kind::Family;
 use stormglass_plan::plan::OpenPlannedFault;
 use stormglass_plan::trigger::Stage;
@@ -31,10 +32,10 @@ const NO_HOST: u32 = u32::MAX;
 impl dyn Control + '_ {
     /// The time of a fault has come. It begins now, or it waits for its trigger or for the next leader.
     pub(super) fn fault_due(&mut self, index: usize, id: CausalId) {
-        if self.parts().faults.are_cancelled() {
+        let plan = self.plan();
+        if !self.parts().faults.may_begin(&plan, index) {
             return;
         }
-        let plan = self.plan();
         let OpenPlannedFault { at, until, ref inject, .. } = plan.faults[index];
         let healing = at >= self.plan().timeline.heal;
         if let Some(trigger) = &plan.faults[index].after {
@@ -66,7 +67,8 @@ impl dyn Control + '_ {
 
     /// A fault that has waited for its trigger or for a leader begins. It lasts as long as planned.
     pub(super) fn begin_waiting_fault(&mut self, index: usize, id: CausalId) {
-        if self.parts().faults.are_cancelled() {
+        let plan = self.plan();
+        if !self.parts().faults.may_begin(&plan, index) {
             return;
         }
         let OpenPlannedFault { at, until, .. } = self.plan().faults[index];
@@ -84,8 +86,9 @@ impl dyn Control + '_ {
 
     /// Begins a fault. Its target is chosen now and does not change later.
     fn begin_fault(&mut self, index: usize, id: CausalId) {
-        let now = self.now();
-        if now < self.parts().faults.quiet_until || self.parts().hosts.commons.holds_faults {
+        let (now, is_scripted) = (self.now(), self.plan().faults[index].id >= SCRIPTED);
+        if !is_scripted && (now < self.parts().faults.quiet_until || self.parts().hosts.commons.holds_faults)
+        {
             return;
         }
         self.parts().ledger.add_event(NO_HOST, id, now);
@@ -103,7 +106,9 @@ impl dyn Control + '_ {
                 let (_, target) = fields.first().expect("faults of single hosts have a target");
                 let mut on = self.resolve(target, &mut draws);
                 let spared = &self.parts().hosts.commons.spared;
-                on.retain(|&host| plan.cluster.nodes().get(host).is_none_or(|node| !spared.contains(node)));
+                on.retain(|&host| {
+                    plan.cluster.nodes().get(host).is_none_or(|node| is_scripted || !spared.contains(node))
+                });
                 let selected = on.len();
                 if fault.inject.kind().destroys() {
                     let needed: Vec<_> =
@@ -196,7 +201,10 @@ impl dyn Control + '_ {
 
     fn end_all_faults(&mut self, id: CausalId) {
         for index in 0..self.plan().faults.len() {
-            self.end_fault(index, id.child(self.plan().faults[index].id));
+            // A script ends its own faults.
+            if self.plan().faults[index].id < SCRIPTED {
+                self.end_fault(index, id.child(self.plan().faults[index].id));
+            }
         }
     }
 

@@ -155,6 +155,16 @@ impl<S: System> World<S> {
         }
     }
 
+    /// Delivers a held message at once, but after those that were delivered in this way before.
+    pub(super) fn deliver_in_order(&mut self, HeldMessage { to, from, message, id, .. }: HeldMessage<S>) {
+        self.held.last_arrival = self.held.last_arrival.max(self.now()) + Duration::from_nanos(1);
+        self.record_cause(id.child(FOLLOW_UP), id);
+        self.schedule.push_rare(
+            Key::new(self.held.last_arrival, id.child(FOLLOW_UP)),
+            Event::Deliver { to, from, message },
+        );
+    }
+
     /// Counts messages that a fault has lost.
     pub(crate) fn count_dropped(&mut self, fault: usize, messages: u64) {
         self.ledger.stats_mut().dropped += messages;

@@ -83,7 +83,12 @@ impl<S: System> World<S> {
 
 impl dyn Control + '_ {
     pub(super) fn wait(&mut self, trigger: &Trigger, step: Waiter, id: CausalId) {
-        self.parts().points.expect("a run with triggers has points").wait(trigger.clone(), step, id);
+        let nodes = self.plan().cluster.nodes().len();
+        let points = self.parts().points.expect("a run with triggers has points");
+        if trigger.node_event() == Some(NodeEvent::UnusualMessage) {
+            points.watch_kinds(nodes);
+        }
+        points.wait(trigger.clone(), step, id);
         self.schedule_released();
     }
 
@@ -110,6 +115,7 @@ impl dyn Control + '_ {
             let event = match step {
                 Waiter::Fault(_) if at > now && at >= plan.timeline.heal => continue,
                 Waiter::Fault(fault) => ControlEvent::BeginWaitingFault { fault },
+                Waiter::Script(_) => ControlEvent::Script,
                 Waiter::Operation(index) => {
                     let host = plan.cluster.index_of(plan.operations[index as usize].client.into());
                     ControlEvent::NextOperation { host: host.expect("the plan is valid") as u32 }

@@ -32,6 +32,7 @@ impl<S: System> World<S> {
         });
         self.schedule_operation(next_operation);
         self.faults.resize(self.plan.faults.len());
+        self.faults.script = crate::script::ScriptState::of(&self.plan);
         turn_on_points(self.hosts.reach(), &self.system.buggify_points(), &self.plan);
         if !S::COSTLY && !follows_steps(&self.plan) {
             self.exchanges = None;

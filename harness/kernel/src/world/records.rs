@@ -114,7 +114,7 @@ impl<S: System> World<S> {
                 self.record_cause(id, cause);
                 self.control().note_sync(host, *sync);
             }
-            Effect::Point(label) => {
+            Effect::Point(label) if *label != crate::script::STEP_MARK => {
                 if let Some(trace) = &mut self.trace {
                     trace.add_point(label);
                 }

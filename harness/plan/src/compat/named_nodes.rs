@@ -1,10 +1,10 @@
-//! Targets with named nodes, such as `"@old"`. The enum [`Target`] is closed, so it carries them in the place of a role.
+//! Targets with named nodes, such as `"@old"`, or with single clients. The enum [`Target`] is closed, so it carries them in the place of a role.
 
 use std::fmt;
 
 use serde::de::Error as _;
 use serde::{Deserialize, Deserializer};
-use stormglass_core::id::NodeId;
+use stormglass_core::id::{Address, ClientId, NodeId};
 
 use crate::fault::Target;
 
@@ -18,6 +18,8 @@ pub enum TargetNode {
     Numbered(NodeId),
     /// By the name that a run gives it, without the `@`.
     Named(String),
+    /// A client: `c0`.
+    Client(ClientId),
 }
 
 impl TargetNode {
@@ -28,6 +30,7 @@ impl TargetNode {
     pub(crate) fn from_text(text: &str) -> Option<TargetNode> {
         match text.strip_prefix('@') {
             Some(name) => TargetNode::is_name(name).then(|| TargetNode::Named(name.to_owned())),
+            None if text.starts_with('c') => text.parse::<Address>().ok()?.client().map(TargetNode::Client),
             None => text.parse().ok().map(TargetNode::Numbered),
         }
     }
@@ -37,6 +40,7 @@ impl fmt::Display for TargetNode {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
             TargetNode::Numbered(node) => node.fmt(f),
+            TargetNode::Client(client) => client.fmt(f),
             TargetNode::Named(name) => write!(f, "@{name}"),
         }
     }
@@ -62,7 +66,7 @@ pub fn target_of(nodes: &[TargetNode]) -> Target {
     nodes.iter().map(number).collect::<Option<_>>().map_or_else(named, Target::Nodes)
 }
 
-/// The nodes of a target, if at least one of them is named.
+/// The nodes of a target, if at least one of them is named or a client.
 #[must_use]
 pub fn nodes_of(target: &Target) -> Option<Vec<TargetNode>> {
     let Target::Role(text) = target else { return None };
@@ -74,4 +78,11 @@ pub(crate) fn numbered_part(target: Target) -> Target {
     let mut nodes = nodes_of(&target).unwrap_or_default();
     nodes.retain(|node| matches!(node, TargetNode::Numbered(_)));
     if nodes.is_empty() { target } else { target_of(&nodes) }
+}
+
+/// The clients that a target lists by their ids.
+#[must_use]
+pub fn listed_clients(target: &Target) -> Vec<Address> {
+    let client = |node| if let TargetNode::Client(client) = node { Some(client.into()) } else { None };
+    nodes_of(target).into_iter().flatten().filter_map(client).collect()
 }

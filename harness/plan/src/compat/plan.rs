@@ -163,6 +163,7 @@ impl Plan {
             params: self.params.clone(),
             buggify: Default::default(),
             boot: None,
+            script: None,
             order: Vec::new(),
             waits: Default::default(),
             names: Default::default(),

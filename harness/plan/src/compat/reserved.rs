@@ -40,6 +40,7 @@ const NEMESIS: &str = "nemesis";
 const NETWORK: &str = "network";
 const ORDER: &str = "order";
 const PROMISES: &str = "promises";
+const SCRIPT: &str = "script";
 const NEWER_KINDS: &str = "newer-kinds";
 /// By the ids of their faults in a plan, and by their indexes in a scenario.
 const TRIGGERS: &str = "triggers";
@@ -86,6 +87,9 @@ impl OpenScenario {
             .filter_map(|(index, it)| Some((index.to_string(), it.after.as_ref()?)));
         add(&mut self.params, TRIGGERS, &triggers.collect::<BTreeMap<_, _>>());
         add(&mut self.params, CHANGES, &self.changes);
+        if let Some(script) = &self.script {
+            add(&mut self.params, SCRIPT, script);
+        }
         add(&mut self.params, KNOWN, &Known { known: self.known.clone() });
         if !self.promises.is_empty() {
             set(&mut self.params, PROMISES, PROMISES, Some(&self.promises));
@@ -125,6 +129,7 @@ impl OpenScenario {
                         .zip(&mut self.faults)
                         .for_each(|(index, it)| it.after = triggers.remove(&format!("{index}")));
                 }
+                (SCRIPT, ..) => self.script = Some(read_value(SCRIPT, &table)?),
                 (MODES, ..) => self.modes = read_value(MODES, &table)?,
                 (CHANGES, ..) => self.changes = read_changes(&table)?,
                 (NEMESIS, Some(it), _) => {
@@ -180,6 +185,9 @@ impl OpenPlan {
         add(&mut self.params, TRIGGERS, &triggers.collect::<BTreeMap<_, _>>());
         add(&mut self.params, BUGGIFY, &self.buggify);
         add(&mut self.params, CHANGES, &self.changes);
+        if let Some(script) = &self.script {
+            add(&mut self.params, SCRIPT, script);
+        }
         if let Some(boot) = &self.boot {
             // A seed can be too large for a number of TOML.
             let seed = Seed(boot.seed.0 & i64::MAX as u64);
@@ -219,6 +227,7 @@ impl OpenPlan {
                     let wait = |id: u64| Some((id, waits.get(&id.to_string())?.clone()));
                     self.waits.extend(self.operations.iter().filter_map(|it| wait(it.id)));
                 }
+                SCRIPT => self.script = Some(read_value(SCRIPT, &table)?),
                 NAMES => self.names = read_value(NAMES, &table)?,
                 BUGGIFY => self.buggify = read_value(BUGGIFY, &table)?,
                 CHANGES => self.changes = read_changes(&table)?,

@@ -190,6 +190,7 @@ impl Scenario {
             changes: Default::default(),
             known: Vec::new(),
             promises: Vec::new(),
+            script: None,
             faults: self.faults.iter().cloned().map(OpenTimedFault::from).collect(),
             nemesis: self.nemesis.clone().map(Into::into),
             alerts: self.alerts.clone().map(Into::into),

@@ -178,7 +178,7 @@ impl JsonSchema for Target {
 
     fn json_schema(generator: &mut SchemaGenerator) -> Schema {
         let node = generator.subschema_for::<NodeId>();
-        let by_point = json_schema!({ "type": "string", "pattern": "^@[A-Za-z0-9_-]+$", "description": "The node that a point has named with `by`." });
+        let by_point = json_schema!({ "type": "string", "pattern": "^(@[A-Za-z0-9_-]+|c[0-9]+)$", "description": "The node that a point has named with `by`, or a client." });
         let table = TargetTable::json_schema(generator);
         let named: Vec<serde_json::Value> = Target::words()
             .map(|(name, meaning)| serde_json::json!({ "const": name, "description": meaning }))

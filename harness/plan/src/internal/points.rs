@@ -3,7 +3,7 @@
 use stormglass_core::system::Role;
 use stormglass_core::time::Time;
 
-pub use crate::compat::named_nodes::{TargetNode, nodes_of, target_of};
+pub use crate::compat::named_nodes::{TargetNode, listed_clients, nodes_of, target_of};
 use crate::plan::OpenPlan;
 use crate::trigger::{NodeEvent, Stage, Trigger};
 
@@ -54,6 +54,7 @@ pub fn needs_steps(trigger: &Trigger) -> bool {
 #[must_use]
 pub fn follows_steps(plan: &OpenPlan) -> bool {
     plan.boot.is_some()
+        || plan.script.is_some()
         || !plan.names.is_empty()
         || !plan.waits.is_empty()
         || plan.triggers().any(needs_steps)

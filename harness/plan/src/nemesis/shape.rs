@@ -59,7 +59,7 @@ pub(crate) struct Storm {
 
 impl Storm {
     /// The storm that keeps the phases and the members as they are written.
-    pub(super) const fn spread(phases: Phases, members: Members) -> Storm {
+    pub(crate) const fn spread(phases: Phases, members: Members) -> Storm {
         Storm {
             shape: Shape::Spread,
             phases,
@@ -210,6 +210,11 @@ impl OpenScenario {
             None => Vec::new(),
             Some(OpenNemesis { shapes: Some(shapes), .. }) => shapes.clone(),
             _ if has_bounds(self) || facts.is_costly && !facts.has_operating_system => vec![Shape::Spread],
+            // A script decides how long its storms last.
+            Some(OpenNemesis { intensity: Intensity::Light, .. }) if self.script.is_some() => {
+                vec![Shape::Spread]
+            }
+            _ if self.script.is_some() => vec![Shape::Spread, Shape::Dense],
             Some(OpenNemesis { intensity: Intensity::Light, .. }) => {
                 vec![Shape::Spread, Shape::Long, Shape::Lasting]
             }

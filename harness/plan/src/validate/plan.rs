@@ -6,8 +6,9 @@ use stormglass_core::id::Address;
 use stormglass_core::time::Time;
 
 use super::network_and_disk::{check_atomic_write, check_latency, check_network};
+use super::references::spares_clients;
 use super::size::{too_many_clients, too_many_nodes};
-use crate::compat::named_nodes::numbered_part;
+use crate::compat::named_nodes::{listed_clients, numbered_part};
 use crate::fault::Target;
 use crate::plan::{Disks, FORMAT, Network, OpenPlan, OpenPlannedFault, Timeline};
 use crate::problem::Problem;
@@ -46,6 +47,7 @@ impl OpenPlan {
         self.check_triggers(&mut problems);
         self.check_operations(&mut problems);
         self.check_order(&mut problems);
+        self.check_script(&mut problems);
         problems.truncate(PROBLEMS_MAX);
         problems
     }
@@ -159,9 +161,14 @@ impl OpenPlan {
         }
     }
 
-    fn check_targets(&self, path: &str, fault: &OpenPlannedFault, problems: &mut Vec<Problem>) {
+    pub(super) fn check_targets(&self, path: &str, fault: &OpenPlannedFault, problems: &mut Vec<Problem>) {
         for (field, target) in fault.inject.fields() {
             let path = format!("{path}.{field}");
+            for client in listed_clients(&target) {
+                problems.extend(
+                    spares_clients(&path, &fault.inject).or_else(|| self.absent(path.clone(), client)),
+                );
+            }
             let nodes = match numbered_part(target) {
                 Target::Nodes(nodes) => nodes,
                 Target::Random(count) if count as usize > self.cluster.nodes().len() => {

@@ -2,7 +2,7 @@
 
 use stormglass_core::id::Address;
 
-use crate::compat::named_nodes::numbered_part;
+use crate::compat::named_nodes::{listed_clients, numbered_part};
 use crate::count::Count;
 use crate::fault::{OpenFault, Target};
 use crate::kind::Family;
@@ -71,8 +71,11 @@ impl OpenScenario {
 
     pub(super) fn check_targets(&self, path: &str, fault: &OpenFault, problems: &mut Vec<Problem>) {
         for (field, target) in fault.fields() {
-            let target = numbered_part(target);
             let path = format!("{path}.{}.{field}", fault.name());
+            for client in listed_clients(&target) {
+                problems.extend(spares_clients(&path, fault).or_else(|| self.absent(path.clone(), client)));
+            }
+            let target = numbered_part(target);
             match &target {
                 Target::Nodes(nodes) if nodes.is_empty() => problems
                     .push(Problem::new(path, "the list of nodes is empty").expected("at least one node")),
@@ -99,12 +102,8 @@ impl OpenScenario {
                 }
                 Target::Clients(count) => {
                     let clients = self.members().clients;
-                    if !fault.kind().reaches_clients() {
-                        problems.push(
-                            Problem::new(path, format!("{} cannot target clients", fault.name()))
-                                .expected("nodes")
-                                .help("`client-death = { clients = 1 }` takes clients down"),
-                        );
+                    if let Some(problem) = spares_clients(&path, fault) {
+                        problems.push(problem);
                     } else if *count == 0 || *count > clients.max {
                         problems.push(
                             Problem::new(path, format!("{count} of {clients} clients cannot be drawn"))
@@ -148,6 +147,15 @@ impl OpenScenario {
             _ => problem.expected(format!("{first} to {last}")),
         })
     }
+}
+
+/// The problem that this fault cannot target clients.
+pub(super) fn spares_clients(path: &str, fault: &OpenFault) -> Option<Problem> {
+    (!fault.kind().reaches_clients()).then(|| {
+        Problem::new(path, format!("{} cannot target clients", fault.name()))
+            .expected("nodes")
+            .help("`client-death = { clients = 1 }` takes clients down")
+    })
 }
 
 /// The problem that the cluster's `count` differs from the `total` of the regions.

@@ -37,6 +37,7 @@ impl OpenScenario {
             .extend(self.changes.problems().into_iter().filter(|it| !may_restart || it.path != "versions"));
         self.check_members(&mut problems);
         self.check_topology(&mut problems);
+        self.check_script(&mut problems);
         self.check_workload(&mut problems);
         self.check_environment(&mut problems);
         let timeline = self.phases.timeline();

@@ -86,7 +86,7 @@ fn of_fault(
 }
 
 /// Only a plan has ids.
-fn of_trigger(trigger: &Trigger, plan: Option<&OpenPlan>) -> Option<Problem> {
+pub(super) fn of_trigger(trigger: &Trigger, plan: Option<&OpenPlan>) -> Option<Problem> {
     let (variant, id_key) = match trigger {
         Trigger::Answer { .. } => ("answer", "operation"),
         Trigger::Event { .. } => ("event", "since"),

@@ -22,7 +22,7 @@ use super::events::AssertingMonitor;
 use super::repeating::difference;
 use super::returns::Returns;
 use super::system::program;
-use super::{Context, Message, Round, SimSystem, Value, exposure, slow_rounds};
+use super::{Context, Message, Round, Script, SimSystem, Value, exposure, script, slow_rounds};
 use crate::{Registry, SystemUnderTest, testing};
 
 type Edit = Box<dyn FnOnce(Scenario) -> Scenario>;
@@ -41,6 +41,7 @@ pub struct Sim<M: Message, O: Value = Round, R: Value = u64> {
     nemesis: Nemesis,
     judges: Vec<Judge<O, R>>,
     edits: Vec<Edit>,
+    time_limit: Option<Duration>,
     returns: Returns,
     must_run: MustRun,
 }
@@ -85,6 +86,7 @@ impl<M: Message, O: Value + Operations, R: Value> Sim<M, O, R> {
         let system = SimSystem {
             nodes: Vec::new(),
             clients: Vec::new(),
+            script: None,
             monitors: Vec::new(),
             allowed: Vec::new(),
             buggify_points: Vec::new(),
@@ -100,6 +102,7 @@ impl<M: Message, O: Value + Operations, R: Value> Sim<M, O, R> {
             nemesis: Nemesis::default(),
             judges: Vec::new(),
             edits: Vec::new(),
+            time_limit: None,
             returns: Returns::default(),
             must_run: MustRun,
         }
@@ -149,6 +152,25 @@ impl<M: Message, O: Value + Operations, R: Value> Sim<M, O, R> {
             self.system.clients.push(client);
             self.system.exposures.push(Arc::default());
         }
+    }
+
+    /// Lets this function drive the faults. It runs once for each seed, on a good network, and no fault happens unless it asks for one. When it returns,
+    /// all faults end, and the run continues only to let the clients check the recovery. Its panic violates the check `script`.
+    ///
+    /// # Panics
+    /// If the test has a script already.
+    #[track_caller]
+    pub fn script(&mut self, function: impl AsyncFnOnce(Script<M, O, R>) + Clone + Send + Sync + 'static) {
+        assert!(
+            self.system.script.is_none(),
+            "a test has only one script; use `spawn` in it to do several things at once"
+        );
+        self.system.script = Some(script::start(function));
+    }
+
+    /// Sets how much virtual time the script may take. The default is 2 minutes.
+    pub const fn time_limit(&mut self, span: Duration) {
+        self.time_limit = Some(span);
     }
 
     /// Calls `assert` for each [event](Context::emit) of the type `E`, with the node or client that emitted it. Each run has a fresh clone
@@ -205,7 +227,7 @@ impl<M: Message, O: Value + Operations, R: Value> Sim<M, O, R> {
         self.system.allowed.push(real);
     }
 
-    /// Makes the test pass only if a run violates this check: the name of a monitor or a judge, `linearizable`, `recovers`, or `panic`
+    /// Makes the test pass only if a run violates this check: the name of a monitor or a judge, `linearizable`, `recovers`, `script`, or `panic`
     /// for an assertion of a node or client.
     pub fn expect_violation(&mut self, check: &str) {
         let expect = Expect::ViolatedBy(vec![check.to_owned()]);
@@ -224,17 +246,29 @@ impl<M: Message, O: Value + Operations, R: Value> Sim<M, O, R> {
     #[track_caller]
     pub fn run(self) {
         let scenario = self.default_scenario();
-        let Sim { mut system, judges, edits, returns, must_run, .. } = self;
+        let Sim { mut system, judges, edits, time_limit, returns, must_run, .. } = self;
         std::mem::forget(must_run);
         let scenario = edits.into_iter().fold(scenario, |scenario, edit| edit(scenario)).keeping_rate();
-        system.warm_up = Time::ZERO + scenario.phases.warm_up;
+        let has_script = system.script.is_some();
+        assert!(
+            has_script || time_limit.is_none(),
+            "only a script has a time limit: add one with `Sim::script`"
+        );
+        assert!(
+            !has_script || !system.answers.are_required || !system.clients.is_empty(),
+            "the test requires answers, but has no clients"
+        );
+        let scenario = if has_script { script::add_to(scenario, time_limit) } else { scenario };
+        // A script has no warm-up, but its first second also shows which nodes answer.
+        system.warm_up =
+            Time::ZERO + if has_script { Phases::default().warm_up } else { scenario.phases.warm_up };
         system.monitors.iter_mut().for_each(|monitor| monitor.standstill.warm_up = system.warm_up);
         assert!(!system.nodes.is_empty(), "the test has no node: add one with `Sim::node`");
         assert!(
             judges.is_empty() || !system.clients.is_empty(),
             "the test judges a history, but has no clients"
         );
-        if system.monitors.is_empty() && system.clients.is_empty() {
+        if system.monitors.is_empty() && system.clients.is_empty() && !has_script {
             let warning = "without a client or a monitor, a node that never reaches its assertions passes";
             warn_about(&scenario, &[warning.to_owned()]);
         }
@@ -248,7 +282,9 @@ impl<M: Message, O: Value + Operations, R: Value> Sim<M, O, R> {
             .fold(SystemUnderTest::unjudged(), |tested, it| tested.judged_by(it.name, it.about, it.judge));
         let registry = Registry::new().with(tested.fixed(system.clone()));
         let advice = |report: &Report| {
-            let is_stuck = system.has_rounds() && ["recovers", "vacuity"].contains(&report.verdict.check());
+            let is_stuck = system.has_rounds()
+                && !has_script
+                && ["recovers", "vacuity"].contains(&report.verdict.check());
             is_stuck
                 .then(|| slow_rounds::advice(&registry, &scenario, report.seed, system.recovers_within))?
         };
@@ -275,10 +311,10 @@ impl<M: Message, O: Value + Operations, R: Value> Sim<M, O, R> {
         if !scenario.checks.iter().flatten().any(is_off) {
             warn_about(&scenario, &system.answers.warnings());
         }
-        for monitor in system.monitors.iter().filter(|_| system.clients.is_empty()) {
+        for monitor in system.monitors.iter().filter(|_| system.clients.is_empty() && !has_script) {
             warn_about(&scenario, monitor.standstill.warning(monitor.name).as_slice());
         }
-        warn_about(&scenario, exposure::warning(&system.exposures).as_slice());
+        warn_about(&scenario, exposure::warning(&system.exposures).filter(|_| !has_script).as_slice());
         if let Some(idleness) = system.monitors.iter().find_map(AssertingMonitor::idleness) {
             assert!(testing::is_debugging() || !scenario.expect.is_ok(), "{idleness}");
         }
@@ -292,13 +328,21 @@ impl<M: Message, O: Value + Operations, R: Value> Sim<M, O, R> {
         let (within, usual) = (self.system.recovers_within, Phases::default());
         // An operation is stuck after a quarter of `within`, and the last ones of a workload have a quarter of this phase.
         let finish = if self.system.has_rounds() { within * 2 / 5 } else { within };
+        let phases = Phases { settle: within, finish: usual.finish.max(finish), ..usual };
+        let phases = match (&self.system.script, self.system.clients.is_empty()) {
+            (None, _) => phases,
+            (Some(_), false) => Phases { warm_up: Duration::ZERO, ..phases },
+            (Some(_), true) => {
+                Phases { warm_up: Duration::ZERO, settle: Duration::ZERO, finish: Duration::ZERO, ..usual }
+            }
+        };
         let mut nemesis = self.nemesis.clone();
         nemesis.except.retain(|&kind| self.nemesis.profile.kinds().any(|drawn| drawn == kind));
         let scenario = Scenario::named(name)
             .system(SimSystem::<M, O, R>::NAME)
             .nodes(self.system.nodes.len() as u32)
             .clients(self.system.clients.len() as u32)
-            .phases(Phases { settle: within, finish: usual.finish.max(finish), ..usual })
+            .phases(phases)
             .nemesis(nemesis);
         match self.system.clients.is_empty() {
             true => scenario.checks(["-vacuity", "-recovers"]),

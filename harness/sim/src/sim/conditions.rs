@@ -26,6 +26,11 @@ impl Conditions {
         }
     }
 
+    /// Whether it is a node or a client, and not the script.
+    pub(super) fn knows(&self, member: Address) -> bool {
+        self.receives.contains_key(&member)
+    }
+
     /// Counts once the member waits for a message, or is sent one.
     pub(super) fn receives(&self, member: Address) -> &'static str {
         self.receives.get(&member).unwrap_or(&"a stranger receives a message")

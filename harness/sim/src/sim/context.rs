@@ -5,10 +5,12 @@ use std::collections::VecDeque;
 use std::fmt::Debug;
 use std::future::{pending, poll_fn};
 use std::ops::Deref;
+use std::pin::pin;
 use std::rc::Rc;
 use std::sync::Arc;
-use std::task::Poll;
+use std::task::{Poll, Waker};
 
+use stormglass_async::internal::{Wakers, is_main};
 use stormglass_async::{AsyncContext, race};
 use stormglass_core::id::{Address, NodeId};
 use stormglass_core::random::Draws;
@@ -31,6 +33,7 @@ const RESEND: Duration = Duration::from_millis(100);
 pub struct Context<M: Message, O: Value = Round, R: Value = u64> {
     inner: AsyncContext<SimSystem<M, O, R>>,
     me: Address,
+    is_script: bool,
     nodes: Rc<[NodeId]>,
     conditions: Arc<Conditions>,
     /// Whether this is a client whose test requires answers. Its plain messages then count as requests too.
@@ -42,8 +45,12 @@ pub struct Context<M: Message, O: Value = Round, R: Value = u64> {
 
 struct Inbox<M> {
     messages: VecDeque<(Sender, M)>,
-    /// The open calls, with their first replies.
-    calls: SortedMap<u64, Option<M>>,
+    /// The open calls, with their first replies and their tasks.
+    calls: SortedMap<u64, (Option<M>, Wakers)>,
+    /// The tasks that wait for a message.
+    receivers: Wakers,
+    /// Whether a future has waited that inputs do not poll by themselves.
+    has_tasks: bool,
     /// Only clients with rounds have one.
     listener: Option<Listener>,
     watch: Option<Watch>,
@@ -56,7 +63,8 @@ impl<M: Message, O: Value, R: Value> Context<M, O, R> {
         nodes: &[NodeId],
         system: &SimSystem<M, O, R>,
     ) -> Self {
-        let is_listening = system.has_rounds() && matches!(me, Address::Client(_));
+        let is_listening =
+            system.has_rounds() && me.client().is_some_and(|id| (id.0 as usize) < system.clients.len());
         let requires_answers = is_listening && system.answers.are_required;
         let listener = is_listening
             .then(|| Listener::new(system.recovers_within, requires_answers.then_some(Time::ZERO)));
@@ -65,10 +73,18 @@ impl<M: Message, O: Value, R: Value> Context<M, O, R> {
             Watch::new(system.answers.dropouts.clone(), client, system.warm_up, system.recovers_within)
         };
         let watch = me.client().filter(|_| is_listening).map(watch);
-        let inbox = Inbox { messages: VecDeque::new(), calls: SortedMap::new(), listener, watch };
+        let inbox = Inbox {
+            messages: VecDeque::new(),
+            calls: SortedMap::new(),
+            receivers: Wakers::default(),
+            has_tasks: false,
+            listener,
+            watch,
+        };
         Context {
             inner,
             me,
+            is_script: !system.conditions.knows(me),
             nodes: nodes.into(),
             conditions: system.conditions.clone(),
             requires_answers,
@@ -97,7 +113,9 @@ impl<M: Message, O: Value, R: Value> Context<M, O, R> {
     /// Sends a message. It can be lost, duplicated, delayed or reordered.
     pub fn send(&self, to: impl Into<Address>, message: M) {
         let to = to.into();
-        self.sometimes(self.conditions.receives(to), false);
+        if !self.is_script && self.conditions.knows(to) {
+            self.sometimes(self.conditions.receives(to), false);
+        }
         self.note_network_use();
         if self.requires_answers {
             self.note_request();
@@ -116,19 +134,25 @@ impl<M: Message, O: Value, R: Value> Context<M, O, R> {
     /// [`timeout`](AsyncContext::timeout). Other messages wait for [`Context::recv`].
     pub async fn call(&self, to: impl Into<Address>, request: M) -> M {
         let (to, id) = (to.into(), self.rng(Draws::next));
-        self.inbox.borrow_mut().calls.insert(id, None);
+        self.inbox.borrow_mut().calls.insert(id, Default::default());
         let answers = self.conditions.answers(to, self.me);
         self.note_waiting();
-        self.sometimes(answers, false);
+        // A script can expect that a call is never answered.
+        if !self.is_script {
+            self.sometimes(answers, false);
+        }
         let mut open = OpenCall { inbox: &self.inbox, id, to, is_answered: false };
         loop {
             self.note_request();
             self.inner.send(to, Envelope { purpose: Purpose::Call(id), message: request.clone() });
-            let reply = poll_fn(|_| {
-                self.take(|inbox| inbox.calls.get_mut(&id)?.take()).map_or(Poll::Pending, Poll::Ready)
+            let reply = poll_fn(|cx| {
+                let reply = self.take(|inbox| inbox.calls.get_mut(&id)?.0.take());
+                self.wait_unless(reply, cx.waker(), |inbox| &mut inbox.calls.entry(id).or_default().1)
             });
             if let Ok(reply) = self.timeout(RESEND, reply).await {
-                self.sometimes(answers, true);
+                if !self.is_script {
+                    self.sometimes(answers, true);
+                }
                 open.is_answered = true;
                 return reply;
             }
@@ -137,14 +161,16 @@ impl<M: Message, O: Value, R: Value> Context<M, O, R> {
 
     /// Receives the next message or call. No message is lost if this is cancelled.
     pub async fn recv(&self) -> (Sender, M) {
-        poll_fn(|_| self.try_recv().map_or(Poll::Pending, Poll::Ready)).await
+        poll_fn(|cx| self.wait_unless(self.try_recv(), cx.waker(), |inbox| &mut inbox.receivers)).await
     }
 
     /// Returns a message or call that has already arrived, if there is one.
     #[must_use]
     pub fn try_recv(&self) -> Option<(Sender, M)> {
         let message = self.take(|inbox| inbox.messages.pop_front());
-        self.sometimes(self.conditions.receives(self.me), message.is_some());
+        if !self.is_script {
+            self.sometimes(self.conditions.receives(self.me), message.is_some());
+        }
         self.note_waiting();
         if self.requires_answers && message.is_none() {
             self.take(|inbox| inbox.listener.as_mut().map(Listener::gives_up));
@@ -171,6 +197,32 @@ impl<M: Message, O: Value, R: Value> Context<M, O, R> {
                 self.emit(silence);
             }
         }
+    }
+
+    /// Runs the function of a node or client. Each input polls this, so it wakes the tasks for which a message has arrived.
+    pub(super) async fn run(&self, function: impl Future<Output = ()>) {
+        let mut function = pin!(function);
+        poll_fn(|cx| {
+            if self.inbox.borrow().has_tasks {
+                self.take(|_| Some(()));
+            }
+            function.as_mut().poll(cx)
+        })
+        .await;
+    }
+
+    fn wait_unless<T>(
+        &self,
+        value: Option<T>,
+        waker: &Waker,
+        list: impl FnOnce(&mut Inbox<M>) -> &mut Wakers,
+    ) -> Poll<T> {
+        if value.is_none() && !is_main(&self.inner, waker) {
+            let inbox = &mut *self.inbox.borrow_mut();
+            inbox.has_tasks = true;
+            list(inbox).add(waker);
+        }
+        value.map_or(Poll::Pending, Poll::Ready)
     }
 
     fn note_network_use(&self) {
@@ -211,11 +263,15 @@ impl<M: Message, O: Value, R: Value> Context<M, O, R> {
                     }
                 }
                 Purpose::Reply(id) => {
-                    if let Some(reply @ None) = inbox.calls.get_mut(&id) {
+                    if let Some((reply @ None, task)) = inbox.calls.get_mut(&id) {
                         *reply = Some(message);
+                        task.wake();
                     }
                 }
             }
+        }
+        if !inbox.messages.is_empty() {
+            inbox.receivers.wake();
         }
         take(inbox)
     }

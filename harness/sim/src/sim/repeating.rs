@@ -17,6 +17,7 @@ pub(super) fn difference(registry: &Registry, scenario: &Scenario) -> Option<Str
     let [one, two] = [one, two].map(|record| record.map_or("no further event".to_owned(), Record::to_string));
     Some(format!(
         "two runs of seed {seed} differ:\n{one}\n{two}\nA function uses something that outlives its run and its crashes, such as an \
-         `Arc` or a static. Keep the state of a node in its variables or on its disk."
+         `Arc` or a static. Keep the state of a node in its variables or on its disk. The `select!` of tokio and of futures \
+         uses a static too, unless it is biased."
     ))
 }

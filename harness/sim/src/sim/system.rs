@@ -1,6 +1,6 @@
 //! The functions of a test as a [`System`].
 
-use std::any::TypeId;
+use std::any::{Any, TypeId};
 use std::fmt::{Debug, Display};
 use std::hash::Hash;
 use std::pin::Pin;
@@ -18,6 +18,7 @@ use super::conditions::{AWAITS_ANSWER, Conditions};
 use super::envelope::Envelope;
 use super::events::{AssertingMonitor, Event};
 use super::exposure::Exposure;
+use super::script::{self, ScriptMonitor};
 use super::{Context, Message, Round};
 
 /// An operation of a workload, or its result. Plans store them, and stories show them with `Display`.
@@ -39,6 +40,8 @@ pub(super) type Program<M, O, R> =
 pub struct SimSystem<M: Message, O: Value = Round, R: Value = u64> {
     pub(super) nodes: Vec<Program<M, O, R>>,
     pub(super) clients: Vec<Program<M, O, R>>,
+    /// It runs on a further client.
+    pub(super) script: Option<script::Start<M, O, R>>,
     pub(super) monitors: Vec<AssertingMonitor>,
     pub(super) allowed: Vec<Real>,
     pub(super) buggify_points: Vec<&'static str>,
@@ -64,7 +67,7 @@ pub(super) fn program<M: Message, O: Value, R: Value>(
 ) -> Program<M, O, R> {
     Arc::new(move |cx| {
         let function = function.clone();
-        Box::pin(async move { function(cx).await })
+        Box::pin(async move { cx.run(function(cx.clone())).await })
     })
 }
 
@@ -72,6 +75,7 @@ impl<M: Message, O: Value, R: Value> System for SimSystem<M, O, R> {
     const NAME: &'static str = "sim";
     const COPIES: bool = false;
     const SLOW_EVENTS: bool = true;
+    const SCRIPT: Option<fn(&mut dyn Any)> = Some(script::direct::<Self>);
     const CHECK_FACTS: CheckFacts =
         CheckFacts { assertions: Assertions::AllBut(&["linearizable", answers::CHECK]), ..CheckFacts::NONE };
     type Node = AsyncProcess<Self>;
@@ -89,6 +93,9 @@ impl<M: Message, O: Value, R: Value> System for SimSystem<M, O, R> {
     }
 
     fn client(&self, id: ClientId, cluster: &Cluster) -> AsyncProcess<Self> {
+        if let Some(start) = self.script.as_ref().filter(|_| id.0 as usize == self.clients.len()) {
+            return start(self, id, cluster);
+        }
         AsyncProcess::new((), |cx| {
             self.clients[id.0 as usize](Context::new(cx, id.into(), cluster.nodes(), self))
         })
@@ -97,16 +104,22 @@ impl<M: Message, O: Value, R: Value> System for SimSystem<M, O, R> {
     /// Functions have captured the ids of nodes, so minimizing removes only clients.
     fn check_cluster(&self, cluster: &Cluster) -> Result<(), String> {
         let (nodes, clients) = (self.nodes.len() as u32, self.clients.len());
-        match cluster.nodes().iter().map(|node| node.0).eq(1..=nodes) && cluster.clients().count() <= clients
-        {
+        let (has_clients, script) = match self.script {
+            Some(_) => (cluster.clients().count() == clients + 1, ", besides that of its script"),
+            None => (cluster.clients().count() <= clients, ""),
+        };
+        match cluster.nodes().iter().map(|node| node.0).eq(1..=nodes) && has_clients {
             true => Ok(()),
-            false => Err(format!("the test has the nodes n1 to n{nodes}, and {clients} clients")),
+            false => Err(format!("the test has the nodes n1 to n{nodes}, and {clients} clients{script}")),
         }
     }
 
     fn monitors(&self) -> Vec<Box<dyn Monitor<Self>>> {
         let mut monitors: Vec<Box<dyn Monitor<Self>>> =
             self.monitors.iter().map(|monitor| Box::new(monitor.clone()) as _).collect();
+        if self.script.is_some() {
+            monitors.push(Box::new(ScriptMonitor::default()));
+        }
         if self.has_rounds() && !self.clients.is_empty() {
             monitors.push(Box::new(KeepsAnswering::new(self.recovers_within, self.answers.clone())));
         }

@@ -14,7 +14,9 @@ mod orphans;
 mod outside;
 mod kept;
 mod premise;
+mod script;
 mod scripted;
+mod tasks;
 mod stumbling;
 mod warnings;
 

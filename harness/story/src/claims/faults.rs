@@ -43,9 +43,12 @@ pub(super) fn add_written(claims: &mut Claims, checked: &Checked, is_drill: bool
 
 /// Adds what the faults of each kind have done.
 pub(super) fn add_effects(claims: &mut Claims, scenario: &Scenario, tally: &Tally) {
+    let has_script = has_script(scenario);
     let spared: Vec<&str> = tally.always_spared().map(|(kind, _)| kind.name()).collect();
     if let Some(nemesis) = &scenario.nemesis {
-        let claim = claims.push(Topic::Fault, "nemesis").judge(tally.faults, "faults");
+        let claim = claims
+            .push(Topic::Fault, if has_script { "faults of the script" } else { "nemesis" })
+            .judge(tally.faults, "faults");
         let is_spared = |kind: &Kind| spared.contains(&kind.name());
         match nemesis.faults.as_ref().is_some_and(|kinds| !kinds.is_empty() && kinds.iter().all(is_spared)) {
             true => claim
@@ -63,7 +66,8 @@ pub(super) fn add_effects(claims: &mut Claims, scenario: &Scenario, tally: &Tall
         let is_unasked =
             kind == OpenKind::Preempt && scenario.nemesis.as_ref().is_some_and(|it| it.faults.is_none());
         let mut doubt = |sentence| claims.push(Topic::Fault, kind.name()).doubt(Weight::Notable, sentence);
-        if effect.is_none() && !is_unasked {
+        // A script has its own warning for each of its faults.
+        if effect.is_none() && !is_unasked && !has_script {
             let times = if faults == 1 { "once".to_owned() } else { format!("{faults} times") };
             let needs = kind.needs().map(|needs| format!(": {needs}")).unwrap_or_default();
             doubt(format!("{kind} was injected {times} and never had an effect{needs}"));
@@ -94,10 +98,16 @@ pub(super) fn add_failover(claims: &mut Claims, scenario: &Scenario, checked: &C
         }
         (None, None) => return,
     };
-    match scenario.nemesis.is_some() && checked.role_changes.is_some() {
+    match scenario.nemesis.is_some() && !has_script(scenario) && checked.role_changes.is_some() {
         true => claim.without_cases(weight, "no role moved to another node, so no failover was tested; faults must outlast the timeouts of the system"),
         false => claim.without_cases(Weight::Optional, "no role moved to another node"),
     }
+}
+
+/// The script of real programs is among their settings.
+fn has_script(scenario: &Scenario) -> bool {
+    scenario.params.contains_key("program") && scenario.params.contains_key("script")
+        || scenario.open().is_ok_and(|it| it.script.is_some())
 }
 
 /// The warning for a scenario with random outages, if no run had one.

@@ -65,7 +65,10 @@ impl<'b> CostlyBlame<'b> {
             drop(catch_panic(|| run.run_until(violated.unwrap_or(Time::MAX))));
             let mut records = run.take_events();
             for injected in run.injected_faults() {
-                began[injected.fault] = Some(injected.at);
+                // The faults of a script are not in the plan.
+                if let Some(began) = began.get_mut(injected.fault) {
+                    *began = Some(injected.at);
+                }
             }
             records.retain(|record| importance(record) <= NOTABLE);
             (records, began)

@@ -57,6 +57,7 @@ mod ddmin;
 mod other_seeds;
 mod pass;
 mod runners;
+mod scripted;
 
 use std::sync::Arc;
 
@@ -127,14 +128,24 @@ pub(crate) fn shrink_open(
     with_runners(run, options.jobs, &mut Default::default(), |runners| {
         let mut search = Search::new(runners, plan, slowness, options, on_best)?;
         search.premise = premise;
-        Some(all_passes(search))
+        match search.best.script {
+            Some(_) => scripted::minimize(&mut search, OTHER_SEEDS),
+            None => all_passes(&mut search),
+        }
+        let Search { best, finding, runs, cut_short, .. } = search;
+        Some(Smallest {
+            plan: Arc::unwrap_or_clone(best).into(),
+            finding,
+            runs,
+            ended: cut_short.unwrap_or(EndReason::Minimal),
+        })
     })
 }
 
-fn all_passes(mut search: Search<'_>) -> Smallest {
+fn all_passes(search: &mut Search<'_>) {
     search.run(pass::changes, 0);
     search.run(pass::cut, 0);
-    try_own_seed(&mut search);
+    try_own_seed(search);
     search.run(pass::window, OTHER_SEEDS);
     let Size { faults, operations, .. } = Size::of_open(&search.best);
     if faults > LARGE.0 || operations > LARGE.1 {
@@ -144,11 +155,8 @@ fn all_passes(mut search: Search<'_>) -> Smallest {
             search.run(pass, REDUCING);
         }
     }
-    repeat(&mut search, &REMOVING, 0);
-    repeat(&mut search, &[&REMOVING[..], &SIMPLIFYING].concat(), OTHER_SEEDS);
-    let Search { best, finding, runs, cut_short, .. } = search;
-    let plan = Arc::unwrap_or_clone(best).into();
-    Smallest { plan, finding, runs, ended: cut_short.unwrap_or(EndReason::Minimal) }
+    repeat(search, &REMOVING, 0);
+    repeat(search, &[&REMOVING[..], &SIMPLIFYING].concat(), OTHER_SEEDS);
 }
 
 /// Removes what is easy to remove, before any candidate runs under other seeds, which costs many times as much.

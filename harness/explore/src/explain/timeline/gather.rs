@@ -10,6 +10,7 @@ use stormglass_core::time::{Duration, Time};
 use stormglass_core::trace::Kind;
 use stormglass_core::verdict::Violation;
 use stormglass_plan::engine::InjectedFault;
+use stormglass_plan::internal::script;
 
 use super::involved::{AFTERMATH, FAULTS, operations, outage, relevant_faults, suspects, unnamed_server};
 use super::item::{Importance, Item, Subject};
@@ -36,6 +37,14 @@ pub(super) fn gather(violation: &Violation, run: &TracedRun<'_>, lines: usize) -
     let mut context = ViolationContext::new(violation, run);
     let records = run.events;
     let until = records.partition_point(|record| record.at <= context.violated_at);
+    // When a script fails, its faults end at the same time.
+    let last = context
+        .path
+        .shown
+        .iter()
+        .last()
+        .filter(|_| run.plan.script.is_some() && violation.check == script::CHECK);
+    let until = last.map_or(until, |last| last + 1);
     let mut items: Vec<Item> = (0..until).filter_map(|index| context.item(index)).collect();
     let shortly_before = Time::ZERO + context.violated_at.since(Time::ZERO).saturating_sub(AFTERMATH);
     let is_crowded = items.iter().filter(|item| item.needed).count() > lines * 3 / 4;

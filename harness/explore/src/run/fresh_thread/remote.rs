@@ -274,6 +274,10 @@ impl Simulation for RemoteSimulation {
         self.ask(|it| it.last_election())
     }
 
+    fn scripted_plan(&self) -> Option<Arc<stormglass_plan::plan::OpenPlan>> {
+        self.ask(|it| it.scripted_plan())
+    }
+
     fn disk(&self, node: NodeId) -> Option<&Disk> {
         let nodes = self.plan.cluster.nodes().to_vec();
         let fetch = || {

@@ -34,11 +34,12 @@ impl Targets {
         let Some(nodes) = nodes_of(target) else { return resolve(target, self, draws) };
         let is_meant = |&index: &usize| {
             nodes.iter().any(|node| match node {
-                TargetNode::Numbered(node) => self.plan.cluster.nodes()[index] == *node,
+                TargetNode::Numbered(node) => self.plan.cluster.nodes().get(index) == Some(node),
+                TargetNode::Client(client) => self.plan.cluster.address_at(index).client() == Some(*client),
                 TargetNode::Named(name) => self.names.get(name) == Some(&index),
             })
         };
-        (0..self.roles.len()).filter(is_meant).collect()
+        (0..self.plan.cluster.len()).filter(is_meant).collect()
     }
 
     /// Gives each new name in the target to the node that fits the plan's choice best.
@@ -65,9 +66,9 @@ impl Targets {
         }
     }
 
-    /// All clients.
+    /// All clients, except the host of a script.
     pub(super) fn clients(&self) -> Vec<usize> {
-        (self.roles.len()..self.plan.cluster.len()).collect()
+        (self.roles.len()..self.plan.cluster.len() - usize::from(self.plan.script.is_some())).collect()
     }
 
     /// The beginning of a fault in the trace: `crash begins on n3 (leader)`.
@@ -127,7 +128,7 @@ fn resolve(target: &Target, targets: &Targets, draws: &mut Draws) -> Vec<usize> 
             })
         }
         Target::Clients(wanted) => {
-            let mut clients: Vec<usize> = (count..cluster.len()).collect();
+            let mut clients = targets.clients();
             draws.shuffle(&mut clients);
             clients.truncate(*wanted as usize);
             clients

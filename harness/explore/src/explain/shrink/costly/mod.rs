@@ -118,11 +118,18 @@ pub(crate) fn shrink(
                 has_boots,
                 keeps_timeline: false,
             };
-            costly.cut();
-            costly.calm_after_witness();
-            costly.remove();
+            let has_script = costly.search.best.script.is_some();
+            if has_script {
+                super::scripted::minimize(&mut costly.search, 0);
+            } else {
+                costly.cut();
+                costly.calm_after_witness();
+                costly.remove();
+            }
             let ended = costly.search.cut_short;
-            costly.polish();
+            if !has_script {
+                costly.polish();
+            }
             let Search { best, finding, runs, cut_short, .. } = costly.search;
             let ended = cut_short.filter(|&reason| reason == EndReason::Stopped).or(ended);
             Some(Smallest {

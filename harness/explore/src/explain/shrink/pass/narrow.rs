@@ -14,7 +14,7 @@ const SHORTEST: Duration = Duration::from_millis(1);
 const STEPS: usize = 48;
 
 /// Reduces every fault as far as possible.
-pub(super) fn narrow(search: &mut Search<'_>) {
+pub(in crate::explain::shrink) fn narrow(search: &mut Search<'_>) {
     for index in 0..search.best.faults.len() {
         name_targets(search, index);
         for _ in 0..STEPS {

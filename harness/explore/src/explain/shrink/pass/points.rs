@@ -5,7 +5,7 @@ use stormglass_plan::plan::OpenPlan;
 use crate::explain::shrink::search::Search;
 
 /// Tries to turn off each point.
-pub(super) fn turn_off(search: &mut Search<'_>) {
+pub(in crate::explain::shrink) fn turn_off(search: &mut Search<'_>) {
     for point in search.best.buggify.clone().keys() {
         let mut plan = OpenPlan::clone(&search.best);
         plan.buggify.remove(point);

@@ -1,0 +1,78 @@
+//! What the [script](stormglass_plan::internal::script) of a run has done so far.
+
+use std::sync::Arc;
+
+use stormglass_core::coverage::Coverage;
+use stormglass_core::figure::Figure;
+use stormglass_core::internal::WARNED;
+use stormglass_core::sorted::SortedMap;
+use stormglass_core::time::{Duration, Time};
+use stormglass_plan::engine::InjectedFault;
+use stormglass_plan::plan::OpenPlan;
+
+/// A script passes this crash point where it takes a step, so that the step happens in order with its messages.
+pub const STEP_MARK: &str = "\0script";
+
+#[derive(Clone, Debug)]
+pub(crate) struct ScriptState {
+    /// The plan before the script has changed it.
+    pub(crate) original: Arc<OpenPlan>,
+    pub(crate) phase: Phase,
+    /// Whether the system is called at a [`STEP_MARK`], and not after an event.
+    pub(crate) is_at_mark: bool,
+    pub(crate) begun: Vec<Begun>,
+    /// How much of the drawn storm it has used.
+    pub(crate) stormed: Duration,
+    /// How many points it has waited for.
+    pub(crate) watches: u32,
+    /// When it last needed an id, and how many it needed then.
+    pub(crate) last_id: (Time, u64),
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum Phase {
+    Waiting,
+    Running,
+    Ended,
+}
+
+/// A fault or a storm that the script has begun.
+#[derive(Clone, Debug)]
+pub(crate) struct Begun {
+    /// It is the same in all seeds: `the isolate at tests/raft.rs:12`.
+    pub(crate) name: String,
+    /// The indexes of its faults in the plan.
+    pub(crate) faults: Vec<usize>,
+    /// When it ends by itself, if it is a storm.
+    pub(crate) until: Option<Time>,
+    pub(crate) has_ended: bool,
+}
+
+impl ScriptState {
+    /// `None` if the plan has no script.
+    pub(crate) fn of(plan: &Arc<OpenPlan>) -> Option<Box<ScriptState>> {
+        plan.script.as_ref()?;
+        Some(Box::new(ScriptState {
+            original: plan.clone(),
+            phase: Phase::Waiting,
+            is_at_mark: false,
+            begun: Vec::new(),
+            stormed: Duration::ZERO,
+            watches: 0,
+            last_id: (Time::ZERO, 0),
+        }))
+    }
+
+    /// Makes a sweep warn about each fault and storm that has an effect in none of its runs.
+    pub(crate) fn count_effects(&self, injected: &[InjectedFault], figures: &mut Vec<Figure>) {
+        let mut felt = SortedMap::<&str, bool>::new();
+        for Begun { name, faults, .. } in &self.begun {
+            *felt.entry(name).or_default() |=
+                injected.iter().any(|it| !it.effect.is_none() && faults.contains(&it.fault));
+        }
+        for (name, is_felt) in felt {
+            Coverage::new(WARNED, is_felt.into(), (!is_felt).into())
+                .add_to(&format!("{name} had no effect in any run"), figures);
+        }
+    }
+}

@@ -1,0 +1,109 @@
+//! Plans with a script: code of the test that begins and ends faults while the run goes on.
+//!
+//! The script runs on the last client, from the end of the warm-up. The chaos phase is its time limit, and ends as soon as it returns. The drawn
+//! faults wait until it asks for a storm. `docs/decisions/scripts.md` has the reasons.
+
+use serde::{Deserialize, Serialize};
+use stormglass_core::disk::CrashLoss;
+use stormglass_core::id::Address;
+use stormglass_core::random::Ratio;
+use stormglass_core::time::Duration;
+
+use super::points::{TargetNode, target_of};
+use crate::fault::{Clients, Crash, Direction, Hold, Isolate, OpenFault, Pause, Release, Sever, Target};
+use crate::plan::{OpenPlan, OpenPlannedFault};
+
+/// The check that the script runs to its end. Stories also call its host by this name.
+pub const CHECK: &str = "script";
+pub const ABOUT: &str = "the script runs to its end";
+/// A wait fails after this time, unless the script sets another.
+pub const PATIENCE: Duration = Duration::from_secs(30);
+/// Each repetition of a storm adds this to the ids of its faults.
+pub const REPEATED: u64 = 1 << 44;
+/// The faults that a script injects have ids from here on.
+pub const SCRIPTED: u64 = 1 << 62;
+
+/// The script of a scenario.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "kebab-case", deny_unknown_fields)]
+pub struct Script {
+    /// How long it may run.
+    pub limit: Duration,
+    /// As [`PlannedScript::test`].
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub test: Option<String>,
+}
+
+/// The script of a plan.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "kebab-case", deny_unknown_fields)]
+pub struct PlannedScript {
+    /// The drawn faults fill this much time of storm, and then begin again.
+    pub storm: Duration,
+    /// Which of its tests it runs. The plans of different tests can share their boot.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub test: Option<String>,
+}
+
+impl Default for Script {
+    fn default() -> Script {
+        Script { limit: Duration::from_secs(120), test: None }
+    }
+}
+
+/// The host of the script, if the plan has one.
+#[must_use]
+pub fn host_of(plan: &OpenPlan) -> Option<Address> {
+    plan.script.as_ref().and_then(|_| plan.cluster.clients().last()).map(Address::from)
+}
+
+/// Whether this fault of the plan happens only in a storm that its script asks for.
+#[must_use]
+pub const fn waits_for_storm(plan: &OpenPlan, fault: &OpenPlannedFault) -> bool {
+    plan.script.is_some() && fault.timed().is_none()
+}
+
+/// The faults that have a verb of their own in every language.
+pub mod verbs {
+    use super::*;
+
+    fn target(hosts: &[Address]) -> Target {
+        let member = |host: &Address| match *host {
+            Address::Node(node) => TargetNode::Numbered(node),
+            Address::Client(client) => TargetNode::Client(client),
+        };
+        target_of(&Vec::from_iter(hosts.iter().map(member)))
+    }
+
+    #[must_use]
+    pub fn isolate(hosts: &[Address]) -> OpenFault {
+        Isolate { target: target(hosts), direction: Direction::Both, clients: Clients::Reach }.into()
+    }
+
+    #[must_use]
+    pub fn cut(one: &[Address], other: &[Address]) -> OpenFault {
+        Sever { from: target(one), to: target(other), direction: Direction::Both }.into()
+    }
+
+    #[must_use]
+    pub fn hold(from: &[Address], to: &[Address]) -> OpenFault {
+        Hold { rate: Ratio::ONE, until: Release::Lifted, from: target(from), to: target(to) }.into()
+    }
+
+    #[must_use]
+    pub fn kill(hosts: &[Address]) -> OpenFault {
+        Crash { target: target(hosts), after_effects: None, unsynced: CrashLoss::Nothing }.into()
+    }
+
+    #[must_use]
+    pub fn power_off(hosts: &[Address]) -> OpenFault {
+        Crash { target: target(hosts), after_effects: None, unsynced: crate::fault::power_loss() }.into()
+    }
+
+    #[must_use]
+    pub fn pause(hosts: &[Address]) -> OpenFault {
+        Pause { target: target(hosts) }.into()
+    }
+}
+
+pub use crate::validate::script::{check_fault, check_point};
