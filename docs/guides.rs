@@ -10,6 +10,8 @@ mod guides {
     struct FirstSystem;
     #[doc = include_str!("async.md")]
     struct Async;
+    #[doc = include_str!("scripts.md")]
+    struct Scripts;
     #[doc = include_str!("blocking.md")]
     struct Blocking;
     #[doc = include_str!("ci.md")]
