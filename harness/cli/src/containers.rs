@@ -41,6 +41,7 @@ pub(crate) fn unpack_images(params: &Table, out: &mut dyn Write) -> Result<usize
     let versions = groups().flat_map(|group| group.versions.values()).map(|version| &version.image);
     let others = versions
         .chain(settings.client.iter().map(|it| &it.image))
+        .chain(settings.script.iter().map(|it| &it.image))
         .chain(settings.checker.iter().map(|it| &it.image));
     let all =
         groups().map(|group| (&group.image, group.build.as_ref())).chain(others.map(|image| (image, None)));

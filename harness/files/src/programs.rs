@@ -1,6 +1,6 @@
 //! The settings of the system `programs`, which runs unmodified Linux programs as nodes.
 //!
-//! A scenario has them in the tables `[program.NAME]`, `[client]` and `[[change]]`. They are read into its `params`, so plans contain them too.
+//! A scenario has them in the tables `[program.NAME]`, `[client]`, `[script]` and `[[change]]`. They are read into its `params`, so plans contain them too.
 //!
 //! # Placeholders
 //!
@@ -33,6 +33,7 @@ mod hosts;
 pub mod inputs;
 mod judging;
 mod outline;
+mod script;
 mod tables;
 mod workload;
 
@@ -56,6 +57,8 @@ pub use hosts::{FileSystem, Lookups};
 pub use judging::SetUp;
 pub use judging::{Checker, RoleBounds};
 pub use outline::outline;
+#[doc(hidden)]
+pub use script::Script;
 pub(crate) use tables::{add_tables, complete};
 pub(crate) use workload::unknown as unknown_workload;
 pub use workload::{
@@ -79,6 +82,14 @@ pub struct Settings {
     /// What an operator does during the run.
     #[schemars(skip)]
     pub change: Vec<Change>,
+    /// The command that drives the faults.
+    #[schemars(skip)]
+    #[doc(hidden)]
+    pub script: Option<Script>,
+    /// In a saved plan: the test in Rust whose closures its hosts run.
+    #[schemars(skip)]
+    #[doc(hidden)]
+    pub test: Option<String>,
     /// With the workloads `list-append` and `rw-register`: the level that transactions keep. Default: `strict-serializable`.
     pub isolation: Option<String>,
     /// With the workloads `set` and `counter`: reads may be stale until the last phase, in which clients then read. Three more adds show

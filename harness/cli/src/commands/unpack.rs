@@ -83,9 +83,9 @@ impl Unpack {
     }
 }
 
-/// The packages of all groups, of the client and of the checker.
+/// The packages of all groups, and of the client, the script and the checker.
 fn named_in(params: &Table) -> Vec<String> {
-    ["program", "client", "checker"]
+    ["program", "client", "script", "checker"]
         .into_iter()
         .filter_map(|key| params.get(key)?.as_table())
         .flat_map(lists_in)

@@ -54,7 +54,7 @@ fn files(scenario: &mut Table) -> Vec<(String, &mut Table)> {
     for (key, table) in tables(scenario) {
         if key == "params" {
             found.extend(files(table).into_iter().map(|(path, file)| (format!("params.{path}"), file)));
-        } else if ["program", "client", "checker"].contains(&key) {
+        } else if ["program", "client", "script", "checker"].contains(&key) {
             add_files(table, key, &mut found);
         }
     }

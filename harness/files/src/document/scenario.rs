@@ -22,7 +22,7 @@ use toml::{Table, Value};
 
 use super::{Written, present};
 use crate::programs::{
-    self, AddsAndReads, Calls, Client, Commands, ListAppend, Logs, Program, Queue, Registers,
+    self, AddsAndReads, Calls, Client, Commands, ListAppend, Logs, Program, Queue, Registers, Script,
 };
 
 /// A test of one system, from which each seed draws a run.
@@ -106,6 +106,8 @@ pub(crate) struct Document {
     program: Option<Written<BTreeMap<String, Program>>>,
     /// For the system `programs`: how clients execute operations.
     client: Option<Written<Client>>,
+    /// For the system `programs`: a command that drives the faults. Drawn faults then happen only in the storms that it asks for.
+    script: Option<Written<Script>>,
     /// A scenario file in the same folder, from which this one takes all keys that it lacks, except `name`, `about` and `expect`. Tables are
     /// merged key by key. All other values, also lists, are replaced.
     extends: Option<String>,
@@ -186,6 +188,7 @@ impl Document {
             versions,
             program,
             client,
+            script,
             extends,
             without,
         } = self;
@@ -224,12 +227,15 @@ impl Document {
         let tables = present([
             ("program", program.map(|it| it.value)),
             ("client", client.map(|it| it.value)),
+            ("script", script.map(|it| it.value)),
             ("change", change.map(|it| it.value)),
             ("versions", versions.map(|it| it.value)),
         ]);
         if has_programs {
             programs::add_tables(&mut it.params, tables)?;
-        } else if let Some(name) = ["program", "client"].into_iter().find(|&name| tables.contains_key(name)) {
+        } else if let Some(name) =
+            ["program", "client", "script"].into_iter().find(|&name| tables.contains_key(name))
+        {
             return Err(only_programs(name, &format!("the table [{name}]")));
         } else {
             it.changes = Changes::read(&tables)?;

@@ -1,4 +1,4 @@
-//! Reads `[program]`, `[client]` and `[[change]]` into the `params` of a scenario, and checks them against its cluster and workload.
+//! Reads `[program]`, `[client]`, `[script]` and `[[change]]` into the `params` of a scenario, and checks them against its cluster and workload.
 
 use std::collections::BTreeMap;
 
@@ -29,7 +29,7 @@ pub(crate) fn add_tables(params: &mut toml::Table, tables: toml::Table) -> Resul
 /// Checks the settings of a scenario, and gives it the nodes of all groups unless it `counts_nodes` itself.
 pub(crate) fn complete(scenario: &mut OpenScenario, counts_nodes: bool) -> Result<(), Problem> {
     let settings = Settings::read(&scenario.params)?;
-    if let Some(key) = ["inputs", "workload", "accounts", "set-up"]
+    if let Some(key) = ["inputs", "workload", "accounts", "set-up", "test"]
         .into_iter()
         .find(|&key| scenario.params.contains_key(key))
     {
@@ -37,6 +37,7 @@ pub(crate) fn complete(scenario: &mut OpenScenario, counts_nodes: bool) -> Resul
             Problem::new(format!("params.{key}"), format!("only saved plans have `{key}`")).help("remove it")
         );
     }
+    settings.script.iter().for_each(|script| script.add_to(scenario));
     check_times(scenario, &settings)?;
     let counts = settings.program.values().filter_map(|group| group.nodes.as_ref()).map(Nodes::count);
     let counted = counts.fold(0, u32::saturating_add);

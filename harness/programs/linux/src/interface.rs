@@ -76,6 +76,8 @@ pub struct HostConfig {
     pub assertion_files: Vec<String>,
     /// The code that the run has reached before this boot. Without it, functions are not counted.
     pub reached: Option<Inside>,
+    /// Whether programs can [ask](Notice::Asked) the simulation.
+    pub has_channel: bool,
 }
 
 /// A real folder with the files of an image.
@@ -167,6 +169,7 @@ impl Config {
                 names: Vec::new(),
                 assertion_files: Vec::new(),
                 reached: None,
+                has_channel: false,
             },
         }
     }
@@ -325,6 +328,12 @@ pub enum Notice {
     Preempted(u32, Duration, String),
     /// This log has been written although its disk is full.
     SparedLog(String),
+    /// A program has sent these words to the simulation, and waits for the answer to the question with this number.
+    #[doc(hidden)]
+    Asked(u64, Vec<String>),
+    /// It no longer waits for that answer.
+    #[doc(hidden)]
+    Withdrawn(u64),
 }
 
 /// Standard output or standard error.

@@ -3,6 +3,7 @@
 mod copies;
 pub(crate) mod disturbing;
 mod inspection;
+pub(crate) mod scripting;
 
 use std::io;
 use std::net::Ipv4Addr;
@@ -17,6 +18,7 @@ use stormglass_tracer::Tracer;
 use crate::clock::{Clock, MILLISECOND, Nanos, SECOND};
 use crate::credentials::Credentials;
 use crate::descriptors::Files;
+use crate::descriptors::unix::channel;
 use crate::fs::{
     Content, FileSystem, Folder, Given, Ino, Kind, Place, ROOT, SharedFiles, Snapshot, VOLATILE,
 };
@@ -86,6 +88,7 @@ impl Machine {
             config,
         };
         crate::calls::open_log(&mut os);
+        channel::open(&mut os);
         let credentials = os.fs.actor.clone();
         Ok(Machine {
             os,
@@ -184,6 +187,7 @@ impl Machine {
         let given = std::mem::replace(&mut os.fs, fs).take_given();
         (os.files, self.syncing) = (Files::default(), None);
         crate::calls::open_log(os);
+        channel::open(os);
         self.on(host, |machine| given.into_iter().for_each(|file| _ = machine.add_file(file)));
     }
 
@@ -348,7 +352,8 @@ impl Machine {
             os.report.notices.push(Notice::Failed(failure));
             None
         });
-        [wake, os.fs.write_back(os.clock.now)].into_iter().flatten().min()
+        let sender = channel::read(os).then_some(os.clock.now);
+        [wake, sender, os.fs.write_back(os.clock.now)].into_iter().flatten().min()
     }
 
     /// Does something with the clocks, random numbers and disk of the host.

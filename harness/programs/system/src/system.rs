@@ -7,6 +7,7 @@ mod workloads;
 mod settings;
 mod host;
 mod nodes;
+mod script;
 mod clients;
 mod checks;
 mod factory;

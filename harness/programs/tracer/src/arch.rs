@@ -22,7 +22,8 @@ pub(crate) use instructions::{
 pub use layouts::{EPOLL_EVENT_SIZE, Stat, decode_epoll_event, encode_epoll_event};
 #[doc(hidden)]
 pub use messengers::{
-    MOST_EDGES, TELL_EDGE, TELL_GUARDS, TELL_JSON, TELL_MODULE, TELL_WORDS, messenger, sdk_library,
+    CHANNEL, MOST_EDGES, TELL_EDGE, TELL_GUARDS, TELL_JSON, TELL_MODULE, TELL_WORDS, asker, messenger,
+    sdk_library,
 };
 pub(crate) use places::{LOCK, places_in};
 pub(crate) use processor::auxiliary_value;

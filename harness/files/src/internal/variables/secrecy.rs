@@ -124,7 +124,8 @@ fn groups(params: &Table) -> impl Iterator<Item = (&String, &Value)> {
 }
 
 fn variables(params: &Table) -> impl Iterator<Item = (&str, &str)> {
-    let programs = groups(params).map(|(_, group)| group).chain(params.get("client"));
+    let programs =
+        groups(params).map(|(_, group)| group).chain(params.get("client")).chain(params.get("script"));
     programs
         .flat_map(|it| entries(it.get("env")))
         .filter_map(|(name, value)| Some((&name[..], value.as_str()?)))

@@ -1,5 +1,7 @@
 //! Unix sockets: streams, datagrams and sequenced packets between the processes of one machine.
 
+pub(crate) mod channel;
+
 use std::collections::{BTreeMap, VecDeque};
 
 use nix::errno::Errno;
@@ -32,6 +34,7 @@ pub(crate) struct Sockets {
     pub(crate) bound: BTreeMap<Binding, SocketId>,
     /// The socket of `/dev/log`.
     pub(crate) log: Option<SocketId>,
+    channel: Option<channel::Channel>,
     count: u64,
     /// The files of messages that were dropped. The next socket that closes releases them.
     discarded: Vec<FileId>,

@@ -229,6 +229,10 @@ impl FileSystem {
         self.syncs.running.values().any(|sync| sync.is_awaited)
     }
 
+    pub(crate) fn running_syncs(&self) -> Vec<SyncId> {
+        self.syncs.running.keys().copied().collect()
+    }
+
     pub(crate) fn have_ended(&self, syncs: &[SyncId]) -> bool {
         syncs.iter().all(|sync| !self.syncs.running.contains_key(sync))
     }

@@ -14,6 +14,7 @@ mod progress;
 mod readiness;
 mod refusals;
 mod roles;
+mod script;
 mod services;
 mod set_up;
 pub(crate) mod system;

@@ -12,16 +12,20 @@ mod protocol;
 mod redis;
 pub(crate) mod results;
 
+use std::any::Any;
 use std::fmt;
 
 use stormglass_core::context::Context;
 use stormglass_core::id::{Address, NodeId};
 use stormglass_core::system::{Client, HostEvent};
 use stormglass_core::time::{Duration, Time};
+use stormglass_kernel::internal::Director;
 
 use crate::system::host::context::{Cx, HostSystem};
 use crate::system::host::event::{Event, Message, Timer};
 use crate::system::host::member::Member;
+use crate::system::nodes::ProgramNode;
+use crate::system::script::Stage;
 use crate::system::settings::client::Kind;
 use crate::system::settings::layout::ip_of;
 use crate::system::workloads::operation::Operation;
@@ -54,6 +58,8 @@ pub(crate) struct AnyClient {
     has_begun: bool,
     /// It is created when the program starts, or for the first operation.
     driver: Option<Driver>,
+    /// Only the host of the script has this.
+    stage: Option<Box<Stage>>,
 }
 
 #[derive(Clone)]
@@ -66,7 +72,16 @@ enum Driver {
 impl AnyClient {
     pub(crate) fn new(member: Member) -> AnyClient {
         let unready = if member.settings.client.is_some() { member.layout.cluster.nodes() } else { &[] };
-        AnyClient { unready: unready.to_vec(), member, held: None, has_begun: false, driver: None }
+        let stage = member.runs_script().then(|| Box::new(Stage::new(member.clone())));
+        AnyClient { unready: unready.to_vec(), member, held: None, has_begun: false, driver: None, stage }
+    }
+
+    /// The [`System::SCRIPT`](stormglass_core::system::System::SCRIPT) of a system with these clients.
+    pub(crate) fn direct<S: HostSystem<Node = ProgramNode, Client = AnyClient>>(world: &mut dyn Any) {
+        let mut world = Director::<S>::of(world);
+        let mut stage = world.client().stage.take().expect("a plan with a script needs `params.script`");
+        stage.direct(&mut world);
+        world.client().stage = Some(stage);
     }
 
     /// Asks the nodes again, or stops waiting.
@@ -91,6 +106,14 @@ impl AnyClient {
 
     fn pass(&mut self, stimulus: Stimulus, cx: &mut Cx<'_>) {
         let member = &self.member;
+        if let Some(Stage { process, .. }) = self.stage.as_deref_mut() {
+            if let Stimulus::Reset(peers) = &stimulus {
+                process.reset(peers);
+            }
+            let packet =
+                if let Stimulus::Packet(from, packet) = stimulus { Some((from, packet)) } else { None };
+            return process.step(packet, member, cx);
+        }
         let Some(settings) = &member.settings.client else {
             if let Stimulus::Invoke(_) = stimulus {
                 cx.emit(Event::Error("no client executes operations; add the table [client]".to_owned()));
@@ -123,7 +146,9 @@ impl AnyClient {
 #[deny(clippy::missing_trait_methods)]
 impl<S: HostSystem> Client<S> for AnyClient {
     fn on_start(&mut self, cx: &mut Context<'_, S>) {
-        self.ask(cx);
+        if self.stage.is_none() {
+            self.ask(cx);
+        }
     }
 
     fn on_invoke(&mut self, op: Operation, cx: &mut Context<'_, S>) {
@@ -164,8 +189,8 @@ impl<S: HostSystem> Client<S> for AnyClient {
 
     fn on_host_event(&mut self, event: HostEvent, cx: &mut Context<'_, S>) {
         match event {
-            HostEvent::Woken => commands::complete(&self.member, cx),
-            _ if self.driver.is_none() => {}
+            HostEvent::Woken if self.stage.is_none() => commands::complete(&self.member, cx),
+            _ if self.driver.is_none() && self.stage.is_none() => {}
             HostEvent::Reset(peers) => self.pass(Stimulus::Reset(peers.into_iter().map(ip_of).collect()), cx),
             _ => self.pass(Stimulus::Wake, cx),
         }
@@ -174,7 +199,7 @@ impl<S: HostSystem> Client<S> for AnyClient {
     fn digest(&self) -> u64 {
         match &self.driver {
             Some(Driver::Program(program)) => program.digest(),
-            _ => 0,
+            _ => self.stage.as_ref().map_or(0, |stage| stage.process.digest()),
         }
     }
 }

@@ -10,6 +10,7 @@ pub(crate) mod errors;
 pub(crate) mod event;
 pub(crate) mod exits;
 pub(crate) mod files_read;
+pub(crate) mod journal;
 pub(crate) mod maelstrom;
 pub(crate) mod member;
 mod placeholders;

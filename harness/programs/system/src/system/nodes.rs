@@ -212,7 +212,7 @@ impl ProgramNode {
         &self.member.settings.groups[self.group]
     }
 
-    fn launch(&self) -> &Launch {
+    pub(crate) fn launch(&self) -> &Launch {
         &self.group().versions[self.version].launch
     }
 

@@ -1,8 +1,9 @@
-//! A machine without a network, a disk or faults, which runs one command after another.
+//! A machine without a network or faults, which runs one command after another.
 
 use stormglass_core::disk::Disk;
 use stormglass_core::random::{CausalId, Draws, Purpose, Seed};
 use stormglass_core::time::{Duration, Time};
+use stormglass_linux::internal::finish_syncs;
 use stormglass_linux::{Command, Config, Exit, Failure, Host, Job, Machine, Notice};
 
 pub(crate) struct Sandbox {
@@ -26,10 +27,34 @@ pub(crate) enum Stuck {
 impl Sandbox {
     pub(crate) fn boot(mut config: Config, date: Time, seed: u64) -> Result<Sandbox, Failure> {
         config.has_disk = false;
-        let (mut draws, mut disk) =
-            (Draws::new(CausalId::root(Seed(seed), Purpose::Node), Purpose::Node), Disk::new());
+        Sandbox::boot_from(Disk::new(), config, date, seed)
+    }
+
+    /// The same with the files of a disk. Its syncs end at once.
+    pub(crate) fn boot_from(
+        mut disk: Disk,
+        config: Config,
+        date: Time,
+        seed: u64,
+    ) -> Result<Sandbox, Failure> {
+        let mut draws = Draws::new(CausalId::root(Seed(seed), Purpose::Node), Purpose::Node);
         let host = &mut Host { elapsed: Time::ZERO, wall: date, draws: fork(&mut draws), disk: &mut disk };
         Ok(Sandbox { machine: Machine::boot(config, host)?, date, elapsed: Time::ZERO, draws, disk })
+    }
+
+    /// Kills all processes, and returns the disk with all changes durable; `None` if it has failed.
+    pub(crate) fn into_disk(mut self) -> Option<Disk> {
+        let step = self.with(|machine, host| {
+            machine.kill(None, host);
+            machine.sync_all(host);
+            finish_syncs(machine, host.disk);
+            let step = machine.run(host);
+            // The attributes of files are stored after their sync.
+            machine.sync_all(host);
+            finish_syncs(machine, host.disk);
+            step
+        });
+        step.notices.iter().any(|it| matches!(it, Notice::Synced(true))).then_some(self.disk)
     }
 
     pub(crate) fn with<T>(&mut self, act: impl FnOnce(&mut Machine, &mut Host<'_>) -> T) -> T {
@@ -59,7 +84,8 @@ impl Sandbox {
             // The observer may have answered with input.
             let has_asked = step.notices.iter().any(|notice| matches!(notice, Notice::WantsInput(_)));
             let goes_on = observe(&mut self.machine, job, step.notices);
-            let after = if has_asked { Some(Duration::ZERO) } else { step.wake_after };
+            let has_synced = finish_syncs(&mut self.machine, &mut self.disk);
+            let after = if has_asked || has_synced { Some(Duration::ZERO) } else { step.wake_after };
             match (end, after) {
                 (Some(end), _) => return end,
                 _ if !goes_on => return Err(Stuck::Cancelled),

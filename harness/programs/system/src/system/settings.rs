@@ -13,6 +13,7 @@ pub(crate) mod layout;
 pub(crate) mod maelstrom;
 pub(crate) mod promises;
 mod roles;
+pub(crate) mod script;
 pub(crate) mod sdk;
 pub(crate) mod system;
 pub(crate) mod template;

@@ -10,6 +10,7 @@ mod mistakes;
 mod nodes;
 mod progress;
 mod reports;
+mod scripts;
 #[path = "../../../../explore/tests/suite/imports.rs"]
 mod imports;
 mod structure;

@@ -1,6 +1,6 @@
-//! A library and a program through which other programs talk to the simulation.
+//! A library and two programs through which other programs talk to the simulation.
 //!
-//! Both are written out here. So they need no compiler and no C library, and their bytes are the same in every build, as runs must be.
+//! They are written out here. So they need no compiler and no C library, and their bytes are the same in every build, as runs must be.
 
 use elf::abi;
 
@@ -18,6 +18,9 @@ pub const TELL_GUARDS: u16 = 0x534a;
 pub const TELL_EDGE: u16 = 0x534b;
 /// The numbers of edges are below this.
 pub const MOST_EDGES: u32 = 1 << 25;
+
+/// The abstract name of the Unix socket on which the simulation answers questions.
+pub const CHANNEL: &str = "stormglass";
 
 const PAGE: u64 = 4096;
 const HEADER: usize = 64;
@@ -54,6 +57,32 @@ const WORDS: &[u8] = &[
     0,
     0x0f,
     0x05,
+];
+
+/// It is followed by the address of [`CHANNEL`], which has 13 bytes.
+const ASK: [&[u8]; 11] = [
+    // edi = ebx = socket(AF_UNIX, SOCK_STREAM, 0)
+    b"\x6a\x01\x5f\x89\xfe\x31\xd2\x6a\x29\x58\x0f\x05\x89\xc3\x89\xdf",
+    // connect(edi, the address, 13)
+    b"\x48\x8d\x35\x58\0\0\0\x6a\x0d\x5a\x6a\x2a\x58\x0f\x05",
+    // Skip the number of the arguments, and the name of the program.
+    b"\x58\x58",
+    // next: pop rsi; if it is null, go to `sent`
+    b"\x5e\x48\x85\xf6\x74\x12",
+    // edx = strlen(rsi) + 1
+    b"\x31\xd2\xff\xc2\x80\x7c\x16\xff\0\x75\xf7",
+    // write(edi, rsi, edx); go to `next`
+    b"\x6a\x01\x58\x0f\x05\xeb\xe8",
+    // sent: shutdown(edi, SHUT_WR); sub rsp, 4096
+    b"\xff\xc6\x6a\x30\x58\x0f\x05\x48\x81\xec\0\x10\0\0",
+    // copy: eax = read(ebx, rsp, 4096)
+    b"\x89\xdf\x48\x89\xe6\xba\0\x10\0\0\x31\xc0\x0f\x05",
+    // Unless that is positive, go to `done`.
+    b"\x85\xc0\x7e\x0b",
+    // write(1, rsp, eax); go to `copy`
+    b"\x89\xc2\x6a\x01\x5f\x89\xf8\x0f\x05\xeb\xe3",
+    // done: exit_group(-eax)
+    b"\xf7\xd8\x89\xc7\xb8\xe7\0\0\0\x0f\x05",
 ];
 
 /// The functions that the SDKs of Antithesis look for.
@@ -93,9 +122,19 @@ fn edge(address: u64) -> Vec<u8> {
 /// The file of a program that passes its arguments to the simulation.
 #[must_use]
 pub fn messenger() -> Vec<u8> {
+    program(WORDS)
+}
+
+/// The file of a program that sends its arguments to [`CHANNEL`], and prints the answer.
+#[must_use]
+pub fn asker() -> Vec<u8> {
+    program(&[&ASK.concat()[..], &(libc::AF_UNIX as u16).to_le_bytes(), b"\0", CHANNEL.as_bytes()].concat())
+}
+
+fn program(instructions: &[u8]) -> Vec<u8> {
     let start = (HEADER + 2 * SEGMENT) as u64;
-    let code = segment(abi::PT_LOAD, abi::PF_R | abi::PF_X, [0, BASE, start + WORDS.len() as u64]);
-    [header(abi::ET_EXEC, BASE + start, &[code, stack()]), WORDS.to_vec()].concat()
+    let code = segment(abi::PT_LOAD, abi::PF_R | abi::PF_X, [0, BASE, start + instructions.len() as u64]);
+    [header(abi::ET_EXEC, BASE + start, &[code, stack()]), instructions.to_vec()].concat()
 }
 
 /// The file `libvoidstar.so`.

@@ -34,6 +34,7 @@ use super::last_words::LastWords;
 use super::progress::FaultsMeetClients;
 use super::readiness::BecomesReady;
 use super::roles::RolesAreBounded;
+use super::script::ScriptEnds;
 use super::services::Services;
 use super::system::CheckedSystem;
 use super::warnings::Warnings;
@@ -81,7 +82,10 @@ pub(crate) fn of<S: CheckedSystem>(settings: &Arc<SystemSettings>) -> Vec<Box<dy
     }
     let mut launches =
         settings.groups.iter().map(Group::launch).chain(settings.client.as_ref().and_then(|it| it.launch()));
-    if is_listed || launches.any(|launch| launch.has_assertions) {
+    if is_listed || settings.script.is_some() {
+        monitors.push(Box::new(ScriptEnds::default()));
+    }
+    if is_listed || launches.any(|launch| launch.has_assertions) || settings.script.is_some() {
         monitors.push(Box::new(assertions::AssertionsHold::default()));
     }
     if is_listed || settings.promises.workload == WorkloadKind::Commands {

@@ -46,6 +46,7 @@ impl Warnings {
             patterned: groups.map(|group| (group.name, false)).collect(),
             lacks_judges: (settings.promises.workload == WorkloadKind::Nothing
                 && settings.roles.is_empty()
+                && settings.script.is_none()
                 && settings.groups.iter().all(|group| group.launch().health.is_none()))
             .then_some(true),
             texts: settings

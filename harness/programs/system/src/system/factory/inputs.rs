@@ -92,6 +92,7 @@ fn launches(settings: &SystemSettings) -> impl Iterator<Item = &Launch> {
         .flat_map(|group| &group.versions)
         .map(|version| &version.launch)
         .chain(of_client)
+        .chain(&settings.script)
         .chain(settings.checker.as_ref())
 }
 

@@ -92,6 +92,7 @@ impl System for Programs {
     const CONTINUING_CHECKS: &'static [&'static str] = monitors::CONTINUING;
     const CONNECTIONS: Option<ConnectionsOf<ProgramNode>> =
         Some(ConnectionsOf(ProgramNode::connections_with));
+    const SCRIPT: Option<fn(&mut dyn std::any::Any)> = Some(AnyClient::direct::<Programs>);
     const PATHS: fn(&Disk) -> Paths = stormglass_linux::paths_on;
     const STUCK_THREADS: Option<fn(&ProgramNode) -> Vec<String>> = Some(ProgramNode::stuck_threads);
 

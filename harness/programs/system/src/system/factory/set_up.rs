@@ -1,6 +1,6 @@
 //! Completes a scenario with what only its nodes can tell: their test commands, and how long they take to start.
 //!
-//! If a scenario with containers, health checks, `depends-on`, `once-ready` or assertions leaves `phases.warm-up` at its default, and has no faults or changes
+//! If a scenario with a script, containers, health checks, `depends-on`, `once-ready` or assertions leaves `phases.warm-up` at its default, and has no faults or changes
 //! at fixed times, the nodes boot once without faults. The warm-up is then a quarter longer than the time until the last of them became ready or finished, and two seconds
 //! more. The settle phase is as long, and lets each health check run twice. If the set-up of another seed takes longer, its faults wait.
 //!
@@ -168,6 +168,7 @@ fn calm_plan(programs: &Programs, scenario: &OpenScenario) -> Result<Plan, Probl
         (None, None, None, None, None);
     calm.workload.take_if(|_| programs.settings.promises.workload != WorkloadKind::Commands);
     (calm.faults, calm.phases.warm_up) = (Vec::new(), LONGEST);
+    calm.script.iter_mut().for_each(|script| script.test = None);
     for mode in calm.modes.values_mut().flat_map(BTreeMap::values_mut) {
         (mode.fault, mode.change) = (Vec::new(), Vec::new());
     }

@@ -9,7 +9,7 @@ use crate::system::settings::given_files::{Content, GivenFile, HostFile};
 use crate::system::settings::launch::Launch;
 use crate::system::settings::layout::ip_of;
 use crate::system::settings::maelstrom::Maelstrom;
-use crate::system::settings::sdk;
+use crate::system::settings::{script, sdk};
 use crate::system::software::packages::CONFIGURED;
 use crate::system::workloads::commands;
 
@@ -31,6 +31,7 @@ impl Launch {
         (host.behaviours, host.user, host.orders_replacements) =
             (behaviours, self.user.clone(), self.is_ext4);
         (host.neighbourhood, host.date) = (member.neighbourhood(), member.settings.date());
+        host.has_channel = member.runs_script();
         host.listings = member.settings.listings.clone();
         host.logs = self.logs.iter().map(|(_, template)| template.text(member)).collect();
         host.logs.extend((!behaviours.logs_only_output).then(|| USUAL_LOGS.to_owned()));
@@ -61,7 +62,12 @@ impl Launch {
             bytes: text.into(),
             permissions: 0o644,
         });
-        let tools = self.has_assertions.then(sdk::files).into_iter().flatten();
+        let tools = self
+            .has_assertions
+            .then(sdk::files)
+            .into_iter()
+            .flatten()
+            .chain(member.runs_script().then(script::command));
         accounts.chain(self.files.iter().filter_map(|file| file.for_host(member))).chain(tools).collect()
     }
 
@@ -86,7 +92,7 @@ impl Launch {
         }
         command.folder.clone_from(&self.container.folder);
         let is_main = std::ptr::eq(line, &raw const self.command);
-        command.has_input = member.address.client().is_some()
+        command.has_input = member.address.client().is_some() && !member.runs_script()
             || is_main && (self.has_open_input || Maelstrom::is_spoken_by(member));
         command
     }

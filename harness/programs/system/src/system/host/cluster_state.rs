@@ -12,6 +12,7 @@ use stormglass_linux::{Obstacle, SharedFiles};
 
 use super::command_starts::Starts;
 use super::context::Cx;
+use super::journal::Journal;
 use super::member::Member;
 use crate::system::settings::group::Group;
 use crate::system::workloads::kind::WorkloadKind;
@@ -21,6 +22,7 @@ pub(crate) struct ClusterState {
     pub(crate) files: SharedFiles,
     pub(crate) assertions: Assertions,
     pub(crate) starts: Starts,
+    pub(crate) journal: Journal,
     reached: BTreeMap<NodeId, Reached>,
     /// What the healthy starts of each host looked for and did not find. It outlasts a loss of power.
     pub(crate) harmless: BTreeMap<Address, Vec<Obstacle>>,

@@ -11,7 +11,9 @@ use std::sync::PoisonError;
 use stormglass_core::behaviours::Behaviours;
 use stormglass_core::clock::EPOCH;
 use stormglass_core::commons::Noticed;
-use stormglass_core::time::Time;
+use stormglass_core::id::Address;
+use stormglass_core::time::{Duration, Time};
+use stormglass_linux::internal::answer;
 use stormglass_linux::net::Packet;
 use stormglass_linux::{Exit, Host, Job, Machine, Notice, Stream};
 
@@ -19,6 +21,7 @@ use super::cluster_state::{ClusterState, wake_all};
 use super::context::Cx;
 use super::errors::{not_written, with_cure};
 use super::event::{Event, Message, Timer};
+use super::journal::Entry;
 use super::member::Member;
 use super::shell::ShellSession;
 use super::{assertions, files_read, prepared, triggers};
@@ -41,6 +44,9 @@ pub(crate) enum ProcessEvent {
     Listening,
     DiskFailed,
     Synced(bool),
+    /// A program waits for the answer to the question with this number.
+    Asked(u64, Vec<String>),
+    Withdrawn(u64),
 }
 
 /// A machine that boots in its first step.
@@ -53,6 +59,10 @@ pub(crate) struct HostDriver {
     log: Log,
     lines: u64,
     sent: Sent,
+    /// Its address, if a script can wait for its lines.
+    watched: Option<Address>,
+    /// Its programs can compute for this long before the time of the run passes.
+    pub(crate) head_start: Duration,
     pub(crate) asserted: assertions::Reader,
     /// A command of the user who looks inside.
     pub(crate) shell: Option<ShellSession>,
@@ -100,7 +110,17 @@ pub(crate) struct Input<'i, 'h> {
 
 impl Input<'_, '_> {
     pub(crate) fn spawn(&mut self, line: &CommandLine) -> Result<Job, String> {
+        self.spawn_with(line, None)
+    }
+
+    /// The same with a further variable.
+    pub(crate) fn spawn_with(
+        &mut self,
+        line: &CommandLine,
+        variable: Option<(String, String)>,
+    ) -> Result<Job, String> {
         let mut command = self.launch.command_for(line, self.member);
+        command.environment.extend(variable);
         if self.behaviours.linux_is_simpler && !self.launch.sets_no_bytecode {
             command.environment.retain(|(name, _)| name != NO_BYTECODE);
         }
@@ -190,7 +210,9 @@ impl HostDriver {
             self.fail(error, cx);
             Default::default()
         });
-        cx.work(step.work);
+        cx.work(step.work.saturating_sub(self.head_start));
+        self.head_start = self.head_start.saturating_sub(step.work);
+        self.watched = member.settings.script.is_some().then_some(member.address);
         self.machine.iter_mut().for_each(|machine| triggers::after_step(machine, member, cx));
         let mut events = Vec::new();
         for notice in step.notices {
@@ -212,7 +234,15 @@ impl HostDriver {
     /// Reports a line of the log.
     pub(crate) fn log(&mut self, line: String, cx: &mut Cx<'_>) {
         self.log.push(line.clone());
+        self.watched
+            .into_iter()
+            .for_each(|host| ClusterState::of(cx).journal.add(host, Entry::Line(line.clone())));
         cx.emit(Event::Output(line));
+    }
+
+    /// The program reads the answer in the next step.
+    pub(crate) fn answer(&mut self, question: u64, text: &str) {
+        self.machine.iter_mut().for_each(|machine| answer(machine, question, text.as_bytes()));
     }
 
     pub(crate) fn evidence(&self) -> Evidence {
@@ -341,6 +371,8 @@ impl HostDriver {
                 cx.commons().noticed.push(Noticed::Preempted(place, span));
                 cx.emit(Event::Preempted(printable(text.as_bytes())));
             }
+            Notice::Asked(number, words) => out.push(ProcessEvent::Asked(number, words)),
+            Notice::Withdrawn(number) => out.push(ProcessEvent::Withdrawn(number)),
             Notice::Listening(_) => out.push(ProcessEvent::Listening),
             Notice::DiskFailed => out.push(ProcessEvent::DiskFailed),
             Notice::Synced(is_durable) => out.push(ProcessEvent::Synced(is_durable)),

@@ -10,6 +10,7 @@ use stormglass_linux::net::Packet;
 use super::exits::{Excuse, ExitFacts, Meaning};
 use super::maelstrom::Envelope;
 use crate::system::output::evidence::Evidence;
+use crate::system::output::text::printable;
 
 /// The text of an event begins with this if it is a line of output.
 pub(crate) const OUTPUT: &str = "| ";
@@ -135,6 +136,26 @@ pub(crate) enum Event {
     Warning(String),
     /// The run cannot continue. This is no verdict on the programs.
     Error(String),
+    /// The script has returned, or has failed.
+    ScriptEnded(Option<Failure>),
+}
+
+/// Code of the user has failed.
+#[derive(Clone, Serialize)]
+pub(crate) struct Failure {
+    pub(crate) message: String,
+    /// `FILE:LINE`.
+    pub(crate) place: Option<String>,
+    pub(crate) evidence: Vec<String>,
+}
+
+impl Failure {
+    /// The lines after the first one of the text become evidence.
+    pub(crate) fn new(text: &str, place: Option<&str>) -> Failure {
+        let mut lines = text.lines().map(|line| printable(line.as_bytes()));
+        let (message, place) = (lines.next().unwrap_or_default(), place.map(|it| printable(it.as_bytes())));
+        Failure { message, place, evidence: lines.collect() }
+    }
 }
 
 /// How far a change has come on a node.
@@ -234,6 +255,9 @@ impl fmt::Debug for Event {
             Event::Preempted(text) => write!(f, "{PREEMPTED}{text}"),
             Event::Warning(text) => f.write_str(text),
             Event::Error(error) => write!(f, "cannot continue: {error}"),
+            Event::ScriptEnded(None) => f.write_str("returns"),
+            Event::ScriptEnded(Some(Failure { place: Some(place), .. })) => write!(f, "fails at {place}"),
+            Event::ScriptEnded(Some(_)) => f.write_str("fails"),
         }
     }
 }

@@ -6,6 +6,7 @@ use std::sync::{Arc, Mutex, PoisonError};
 use stormglass_core::cluster::Cluster;
 use stormglass_core::id::Address;
 use stormglass_linux::net::Neighbourhood;
+use stormglass_plan::internal::script::CHECK as SCRIPT;
 
 use crate::system::settings::group::Group;
 use crate::system::settings::layout::{Layout, ip_of};
@@ -48,6 +49,10 @@ impl Member {
             .unwrap_or_else(|| host.to_string())
     }
 
+    pub(crate) fn runs_script(&self) -> bool {
+        self.settings.script_host(&self.layout.cluster) == Some(self.address)
+    }
+
     /// What this host knows of the others.
     pub(crate) fn neighbourhood(&self) -> Neighbourhood {
         let mut known = self.names.0.lock().unwrap_or_else(PoisonError::into_inner);
@@ -86,6 +91,9 @@ impl Member {
         }
         // A node can have the name of its group.
         of_groups.retain(|(name, ..)| own.iter().all(|(hostname, ..)| hostname != name));
+        let script = self.settings.script_host(&self.layout.cluster).map(ip_of);
+        let is_free = own.iter().chain(&of_groups).all(|(name, ..)| name != SCRIPT);
+        of_groups.extend(script.filter(|_| is_free).map(|ip| (SCRIPT.to_owned(), ip, ip)));
         let hosts = self.layout.hosts();
         let has_containers =
             self.settings.groups.iter().any(|group| group.launch().container.image.is_some());

@@ -90,7 +90,9 @@ impl Promises {
             })
         };
         let groups = || settings.program.values();
-        let judges_itself = !settings.roles.is_empty()
+        let is_driven = settings.script.is_some() || settings.test.is_some();
+        let judges_itself = is_driven
+            || !settings.roles.is_empty()
             || groups().any(|it| it.image.is_some() || it.health.is_some() || has_assertions(it));
         let has_order = |it: &Program| {
             it.restart.is_some() || it.spared.is_some() || it.depends_on.len() + it.once_ready.len() > 0
@@ -106,9 +108,14 @@ impl Promises {
             is_ordered: settings.ordered,
             accounts: settings.accounts,
             has_checker: settings.checker.is_some(),
-            shares_state: groups().any(|it| {
-                it.image.is_some() || it.health.is_some() || has_assertions(it) || has_order(it) || shares(it)
-            }),
+            shares_state: is_driven
+                || groups().any(|it| {
+                    it.image.is_some()
+                        || it.health.is_some()
+                        || has_assertions(it)
+                        || has_order(it)
+                        || shares(it)
+                }),
             isolation: settings.isolation.as_ref().map_or(Ok(Level::StrictSerializable), level)?,
             is_eventual: settings.eventual,
             lease: settings.lease,

@@ -4,6 +4,7 @@ use std::sync::Arc;
 
 use stormglass_core::clock::EPOCH;
 use stormglass_core::cluster::Cluster;
+use stormglass_core::id::Address;
 use stormglass_core::system::Role;
 use stormglass_core::time::{Duration, Time};
 use stormglass_files::programs::{Date, Lookups, RoleBounds, SetUp, Settings};
@@ -18,13 +19,14 @@ use super::layout::Layout;
 use super::maelstrom::Maelstrom;
 use super::promises::Promises;
 use super::template::Scope;
-use super::{checker, roles};
+use super::{checker, roles, script};
 
 /// Groups of nodes that run programs, and their clients.
 #[derive(Default)]
 pub(crate) struct SystemSettings {
     pub(crate) groups: Vec<Group>,
     pub(crate) client: Option<ClientSettings>,
+    pub(crate) script: Option<Launch>,
     pub(crate) maelstrom: Option<Maelstrom>,
     pub(crate) changes: Vec<Change>,
     pub(crate) promises: Promises,
@@ -62,6 +64,7 @@ impl SystemSettings {
             settings.client.as_ref().map(|client| ClientSettings::new(client, &scope)).transpose()?;
         Ok(SystemSettings {
             checker: settings.checker.as_ref().map(|it| checker::launch(it, &scope)).transpose()?,
+            script: settings.script.as_ref().map(|it| script::launch(it, &scope)).transpose()?,
             set_up: settings.set_up.clone(),
             roles: roles::bounds(&settings, &groups)?.into(),
             groups,
@@ -103,6 +106,11 @@ impl SystemSettings {
             )),
             None => Ok(()),
         }
+    }
+
+    /// The host of the script, if there is one.
+    pub(crate) fn script_host(&self, cluster: &Cluster) -> Option<Address> {
+        self.script.as_ref().and_then(|_| cluster.clients().last()).map(Address::from)
     }
 
     /// What the wall clocks show when a run begins.

@@ -35,8 +35,10 @@ impl HostDriver {
             );
         }
         let is_out = matches!(writer, Writer::Job(_, Stream::Out));
-        let (is_message, is_answer) =
-            (is_out && Maelstrom::is_spoken_by(member), is_out && member.address.client().is_some());
+        let (is_message, is_answer) = (
+            is_out && Maelstrom::is_spoken_by(member),
+            is_out && member.address.client().is_some() && !member.runs_script(),
+        );
         let longest = if is_message || is_answer { ANSWER_MAX } else { LINE_MAX };
         let line = self.unfinished.entry(writer).or_default();
         for piece in bytes.split_inclusive(|&byte| byte == b'\n').flat_map(|piece| piece.chunks(LINE_MAX)) {
