@@ -86,6 +86,7 @@ lint:
     rustfmt --check --edition 2024 harness/plan/src/fault/*.rs
     cargo clippy --workspace --all-targets --features stormglass-pairs/pairs,stormglass-book/templates -- -D warnings
     cargo clippy -p stormglass-sim -- -D warnings
+    cargo clippy -p stormglass-programs --no-default-features -- -D warnings
     RUSTDOCFLAGS="-D warnings" cargo doc --workspace --no-deps
 
 # Runs everything that the gate leaves out, with these seeds of each storm, or only the named steps: `just nightly 5000..6000 installed`. `just nightly --list` shows their last results.

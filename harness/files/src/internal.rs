@@ -7,9 +7,9 @@ pub mod variables;
 use stormglass_plan::boot;
 use stormglass_plan::scenario::Scenario;
 
-use crate::composed::Composed;
 use crate::program_tables;
-use crate::source::Source;
+#[cfg(feature = "scenarios")]
+use crate::{composed::Composed, source::Source};
 
 /// The number of consecutive seeds that share a boot.
 #[must_use]
@@ -18,6 +18,7 @@ pub fn seeds_per_boot(scenario: &Scenario) -> u64 {
 }
 
 /// Whether a scenario or its base runs real programs, which may be missing on this machine.
+#[cfg(feature = "scenarios")]
 #[must_use]
 pub fn runs_real_programs(scenario: Source, read_base: &dyn Fn(&str) -> Result<Source, String>) -> bool {
     // Most files need not be parsed.

@@ -51,7 +51,11 @@ pub mod composed;
 #[cfg(feature = "scenarios")]
 pub mod overrides;
 pub mod plan_file;
-#[cfg(feature = "scenarios")]
+#[cfg(feature = "programs")]
+#[cfg_attr(
+    not(feature = "scenarios"),
+    allow(dead_code, unused_imports, reason = "files of scenarios use the rest")
+)]
 pub mod programs;
 #[cfg(feature = "scenarios")]
 pub mod schema;
@@ -62,7 +66,7 @@ pub mod settings;
 #[cfg(feature = "scenarios")]
 pub mod draft;
 pub mod memory;
-#[cfg(feature = "scenarios")]
+#[cfg(feature = "programs")]
 #[doc(hidden)]
 pub mod internal;
 mod parsing;

@@ -17,7 +17,7 @@ use stormglass_plan::workload::Operations;
 use toml::ser::ValueSerializer;
 
 use crate::diagnostic::Diagnostics;
-#[cfg(feature = "scenarios")]
+#[cfg(feature = "programs")]
 use crate::internal::variables;
 use crate::plan_document::{OperationLine, PlanDocument};
 use crate::source::Source;
@@ -92,7 +92,7 @@ pub fn to_toml(plan: &Plan) -> Result<String, SavePlanError> {
         line(&mut text, "boot", boot)?;
     }
     if program_tables::is_named(system) {
-        #[cfg(feature = "scenarios")]
+        #[cfg(feature = "programs")]
         let params = &{
             let mut params = params.clone();
             variables::conceal(&mut params, &|_| true);
@@ -178,7 +178,7 @@ fn lines(text: &mut String, name: &str, table: &toml::Table) -> Result<(), SaveP
         let key =
             if is_bare { key.clone() } else { serde_json::to_string(key).expect("a string is valid JSON") };
         match value {
-            #[cfg(feature = "scenarios")]
+            #[cfg(feature = "programs")]
             _ if variables::is_reference(value) => line(text, &format!("{name}.{key}"), value)?,
             toml::Value::Table(inner) if !inner.is_empty() => lines(text, &format!("{name}.{key}"), inner)?,
             _ => line(text, &format!("{name}.{key}"), value)?,
@@ -262,7 +262,7 @@ impl Source {
         self.plan_head(systems)?;
         let plan = self.parse::<PlanDocument>()?.into_plan();
         let mut plan = Plan::from(plan.map_err(|problem| self.diagnose(&problem))?);
-        #[cfg(feature = "scenarios")]
+        #[cfg(feature = "programs")]
         if program_tables::is_named(&plan.system) {
             variables::resolve(&mut plan.params).map_err(|problem| self.diagnose(&problem))?;
         }

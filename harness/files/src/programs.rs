@@ -39,7 +39,6 @@ mod workload;
 use std::collections::BTreeMap;
 use std::net::{IpAddr, Ipv4Addr};
 
-use schemars::JsonSchema;
 use serde::Deserialize;
 use stormglass_core::id::NodeId;
 use stormglass_core::time::Duration;
@@ -66,18 +65,19 @@ pub use crate::program_tables::SYSTEM;
 pub(crate) use crate::program_tables::{TABLES, is_named};
 
 /// All settings of the system.
-#[derive(Clone, Debug, Default, Deserialize, JsonSchema)]
+#[derive(Clone, Debug, Default, Deserialize)]
+#[cfg_attr(feature = "scenarios", derive(schemars::JsonSchema))]
 #[serde(rename_all = "kebab-case", deny_unknown_fields, default)]
 #[non_exhaustive]
 pub struct Settings {
     /// The groups of nodes, by name.
-    #[schemars(skip)]
+    #[cfg_attr(feature = "scenarios", schemars(skip))]
     pub program: BTreeMap<String, Program>,
     /// How clients execute operations.
-    #[schemars(skip)]
+    #[cfg_attr(feature = "scenarios", schemars(skip))]
     pub client: Option<Client>,
     /// What an operator does during the run.
-    #[schemars(skip)]
+    #[cfg_attr(feature = "scenarios", schemars(skip))]
     pub change: Vec<Change>,
     /// With the workloads `list-append` and `rw-register`: the level that transactions keep. Default: `strict-serializable`.
     pub isolation: Option<String>,
@@ -95,17 +95,17 @@ pub struct Settings {
     /// Your own judge of the history.
     pub checker: Option<Checker>,
     /// In a saved plan of the workload `bank`: the number of accounts.
-    #[schemars(skip)]
+    #[cfg_attr(feature = "scenarios", schemars(skip))]
     pub accounts: u64,
     /// In a saved plan: how its nodes start.
-    #[schemars(skip)]
+    #[cfg_attr(feature = "scenarios", schemars(skip))]
     #[doc(hidden)]
     pub set_up: SetUp,
     /// The share of the operations that each node serves while no fault is active. The client names the node in its answer.
-    #[schemars(with = "BTreeMap<String, u32>")]
+    #[cfg_attr(feature = "scenarios", schemars(with = "BTreeMap<String, u32>"))]
     pub weights: BTreeMap<NodeId, u32>,
     /// In a saved plan: the name of its workload, unless that is `kv`.
-    #[schemars(skip)]
+    #[cfg_attr(feature = "scenarios", schemars(skip))]
     pub workload: Option<String>,
     /// How many nodes may lose the data on their disks. Faults stay within this budget.
     pub survives: u32,
@@ -117,10 +117,10 @@ pub struct Settings {
     /// Whether lookups of the names of groups, `hostnames` and `aliases` suffer faults.
     pub lookups: Lookups,
     /// In a saved plan: the real files that its run has read, each with its size and checksum, and the real processor.
-    #[schemars(skip)]
+    #[cfg_attr(feature = "scenarios", schemars(skip))]
     pub inputs: BTreeMap<String, String>,
     /// Which settings were made from variables, and which files are secrets.
-    #[schemars(skip)]
+    #[cfg_attr(feature = "scenarios", schemars(skip))]
     #[serde(rename = "variables")]
     _variables: toml::Table,
 }
@@ -143,7 +143,8 @@ impl Settings {
 }
 
 /// A group of nodes that run the same command.
-#[derive(Clone, Debug, Deserialize, JsonSchema)]
+#[derive(Clone, Debug, Deserialize)]
+#[cfg_attr(feature = "scenarios", derive(schemars::JsonSchema))]
 #[serde(rename_all = "kebab-case", deny_unknown_fields)]
 #[non_exhaustive]
 pub struct Program {
@@ -169,7 +170,7 @@ pub struct Program {
     pub volumes: BTreeMap<String, Volume>,
     /// Further lines of `/etc/hosts`: names with their addresses.
     #[serde(default)]
-    #[schemars(with = "BTreeMap<String, String>")]
+    #[cfg_attr(feature = "scenarios", schemars(with = "BTreeMap<String, String>"))]
     pub hosts: BTreeMap<String, IpAddr>,
     /// Whether the standard input of the program stays open, so that a shell keeps waiting for it.
     #[serde(default)]
@@ -208,7 +209,7 @@ pub struct Program {
     pub aliases: Vec<String>,
     /// A further private IPv4 address of each node, in the order of the nodes. Its names then have that address.
     #[serde(default)]
-    #[schemars(with = "Vec<String>")]
+    #[cfg_attr(feature = "scenarios", schemars(with = "Vec<String>"))]
     pub addresses: Vec<Ipv4Addr>,
     /// The files or folders whose lines belong to the log, in addition to standard output, standard error, `/dev/log` and `/var/log`. `*`
     /// stands for any text, and an item that begins with `!` excludes files.
@@ -267,7 +268,8 @@ pub struct Program {
 }
 
 /// A file that programs find.
-#[derive(Clone, Debug, Deserialize, JsonSchema)]
+#[derive(Clone, Debug, Deserialize)]
+#[cfg_attr(feature = "scenarios", derive(schemars::JsonSchema))]
 #[serde(rename_all = "kebab-case", deny_unknown_fields)]
 #[non_exhaustive]
 pub struct File {
@@ -284,7 +286,8 @@ pub struct File {
 }
 
 /// A text with an item for each node of a group.
-#[derive(Clone, Debug, Deserialize, JsonSchema)]
+#[derive(Clone, Debug, Deserialize)]
+#[cfg_attr(feature = "scenarios", derive(schemars::JsonSchema))]
 #[serde(rename_all = "kebab-case", deny_unknown_fields)]
 #[non_exhaustive]
 pub struct List {
@@ -299,7 +302,8 @@ pub struct List {
 }
 
 /// Exits that are expected. The program is started again.
-#[derive(Clone, Debug, Default, Deserialize, JsonSchema)]
+#[derive(Clone, Debug, Default, Deserialize)]
+#[cfg_attr(feature = "scenarios", derive(schemars::JsonSchema))]
 #[serde(rename_all = "kebab-case", deny_unknown_fields, default)]
 #[non_exhaustive]
 pub struct MayExit {
@@ -310,21 +314,22 @@ pub struct MayExit {
 }
 
 /// What the programs of one host may use. A run that reaches a limit has the verdict `unknown`.
-#[derive(Clone, Copy, Debug, Default, Deserialize, JsonSchema)]
+#[derive(Clone, Copy, Debug, Default, Deserialize)]
+#[cfg_attr(feature = "scenarios", derive(schemars::JsonSchema))]
 #[serde(rename_all = "kebab-case", deny_unknown_fields, default)]
-#[schemars(rename = "ProgramLimits")]
+#[cfg_attr(feature = "scenarios", schemars(rename = "ProgramLimits"))]
 #[non_exhaustive]
 pub struct Limits {
     /// The number of threads of all processes. Default: 256.
     pub threads: Option<u32>,
     /// The real memory of all processes, in MiB. Default: 2048.
-    #[schemars(extend("x-unit" = "MiB"))]
+    #[cfg_attr(feature = "scenarios", schemars(extend("x-unit" = "MiB")))]
     pub memory: Option<u32>,
     /// What programs write to standard output and standard error, in MiB, with at most 16,384 lines per MiB. Default: 16.
-    #[schemars(extend("x-unit" = "MiB"))]
+    #[cfg_attr(feature = "scenarios", schemars(extend("x-unit" = "MiB")))]
     pub output: Option<u32>,
     /// The content of all files that programs have written, in MiB. Default: 1024.
-    #[schemars(extend("x-unit" = "MiB"))]
+    #[cfg_attr(feature = "scenarios", schemars(extend("x-unit" = "MiB")))]
     pub files: Option<u32>,
     /// The real processor time that a thread computes between two system calls, and the virtual time that it spins without any. A host may compute for twelve times as long without ever being idle. Default: 5 s.
     pub computing: Option<Duration>,

@@ -2,7 +2,6 @@
 
 use std::collections::BTreeMap;
 
-use schemars::JsonSchema;
 use serde::Deserialize;
 use stormglass_core::time::{Duration, Time};
 use stormglass_plan::plan::Plan;
@@ -10,7 +9,8 @@ use stormglass_plan::plan::Plan;
 use super::{File, SYSTEM, Settings, TextOr};
 
 /// One step of an operator, with either `run` or `restart`.
-#[derive(Clone, Debug, Deserialize, JsonSchema)]
+#[derive(Clone, Debug, Deserialize)]
+#[cfg_attr(feature = "scenarios", derive(schemars::JsonSchema))]
 #[serde(rename_all = "kebab-case", deny_unknown_fields)]
 #[non_exhaustive]
 pub struct Change {
@@ -27,9 +27,10 @@ pub struct Change {
 }
 
 /// Another version of the program of a group. What it leaves out is as in the group.
-#[derive(Clone, Debug, Deserialize, JsonSchema)]
+#[derive(Clone, Debug, Deserialize)]
+#[cfg_attr(feature = "scenarios", derive(schemars::JsonSchema))]
 #[serde(rename_all = "kebab-case", deny_unknown_fields)]
-#[schemars(rename = "ProgramVersion")]
+#[cfg_attr(feature = "scenarios", schemars(rename = "ProgramVersion"))]
 #[non_exhaustive]
 pub struct Version {
     /// The program and its arguments.

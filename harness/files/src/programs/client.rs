@@ -2,7 +2,6 @@
 
 use std::collections::BTreeMap;
 
-use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use stormglass_core::time::Duration;
 use stormglass_plan::problem::{Part, Problem};
@@ -18,7 +17,8 @@ const OF_MAELSTROM: [&str; 4] = ["protocol", "to", "first-id", "topology"];
 const OF_HTTP: [&str; 5] = ["read", "write", "cas", "answers", "redirects"];
 
 /// How clients execute operations: with a `command`, or with a built-in `protocol`.
-#[derive(Clone, Debug, Deserialize, JsonSchema)]
+#[derive(Clone, Debug, Deserialize)]
+#[cfg_attr(feature = "scenarios", derive(schemars::JsonSchema))]
 #[serde(rename_all = "kebab-case", deny_unknown_fields)]
 #[non_exhaustive]
 pub struct Client {
@@ -57,7 +57,7 @@ pub struct Client {
     /// With `protocol`: the group to which clients connect. Default: all nodes.
     pub to: Option<String>,
     /// With `protocol`: the only address to which clients connect, instead of `to`. It can be a virtual one that moves between nodes.
-    #[schemars(with = "Option<String>")]
+    #[cfg_attr(feature = "scenarios", schemars(with = "Option<String>"))]
     pub host: Option<std::net::Ipv4Addr>,
     /// With `protocol`: the port. Default: 80 for HTTP, 6379 for Redis, 26379 with `sentinel`.
     pub port: Option<u16>,
@@ -94,7 +94,8 @@ pub struct Client {
 }
 
 /// The protocol of a built-in client.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Deserialize, JsonSchema)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Deserialize)]
+#[cfg_attr(feature = "scenarios", derive(schemars::JsonSchema))]
 #[serde(rename_all = "kebab-case")]
 #[non_exhaustive]
 pub enum Protocol {
@@ -107,7 +108,8 @@ pub enum Protocol {
 }
 
 /// The neighbors that Maelstrom suggests to the nodes of a broadcast.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Deserialize, JsonSchema)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Deserialize)]
+#[cfg_attr(feature = "scenarios", derive(schemars::JsonSchema))]
 #[serde(rename_all = "kebab-case")]
 #[non_exhaustive]
 pub enum Neighbors {
@@ -126,7 +128,8 @@ pub enum Neighbors {
 }
 
 /// How a client chooses the node for an operation.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[cfg_attr(feature = "scenarios", derive(schemars::JsonSchema))]
 #[serde(rename_all = "kebab-case")]
 #[non_exhaustive]
 pub enum Choice {
@@ -139,9 +142,10 @@ pub enum Choice {
 
 /// The HTTP request for one kind of operation. Its texts can also contain `{key}`, `{value}` and `{expect}` as decimal numbers, and
 /// `{key.base64}`, `{value.base64}` and `{expect.base64}`.
-#[derive(Clone, Debug, Deserialize, JsonSchema)]
+#[derive(Clone, Debug, Deserialize)]
+#[cfg_attr(feature = "scenarios", derive(schemars::JsonSchema))]
 #[serde(rename_all = "kebab-case", deny_unknown_fields)]
-#[schemars(rename = "HttpRequest")]
+#[cfg_attr(feature = "scenarios", schemars(rename = "HttpRequest"))]
 #[non_exhaustive]
 pub struct Request {
     /// The method and the path: `PUT /kv/{key}`.
@@ -164,9 +168,10 @@ pub struct Request {
 }
 
 /// A rule that says what an HTTP answer means.
-#[derive(Clone, Debug, Deserialize, JsonSchema)]
+#[derive(Clone, Debug, Deserialize)]
+#[cfg_attr(feature = "scenarios", derive(schemars::JsonSchema))]
 #[serde(rename_all = "kebab-case", deny_unknown_fields)]
-#[schemars(rename = "HttpAnswer")]
+#[cfg_attr(feature = "scenarios", schemars(rename = "HttpAnswer"))]
 #[non_exhaustive]
 pub struct Answer {
     /// The status. Default: any.
@@ -178,7 +183,8 @@ pub struct Answer {
 }
 
 /// What an HTTP answer means.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Deserialize, JsonSchema)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Deserialize)]
+#[cfg_attr(feature = "scenarios", derive(schemars::JsonSchema))]
 #[serde(rename_all = "kebab-case")]
 #[non_exhaustive]
 pub enum Meaning {
@@ -195,7 +201,8 @@ pub enum Meaning {
 }
 
 /// How a client finds the primary of Redis.
-#[derive(Clone, Debug, Deserialize, JsonSchema)]
+#[derive(Clone, Debug, Deserialize)]
+#[cfg_attr(feature = "scenarios", derive(schemars::JsonSchema))]
 #[serde(rename_all = "kebab-case", deny_unknown_fields)]
 #[non_exhaustive]
 pub struct Sentinel {

@@ -2,7 +2,6 @@
 
 use std::str::FromStr;
 
-use schemars::JsonSchema;
 use serde::{Deserialize, Deserializer, de};
 use stormglass_core::time::Time;
 use toml::value::{Datetime, Offset};
@@ -11,9 +10,10 @@ use toml::value::{Datetime, Offset};
 const YEARS: std::ops::RangeInclusive<u16> = 1_980..=2_100;
 
 /// A day, or a moment in it.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, JsonSchema)]
-#[schemars(inline)]
-pub struct Date(#[schemars(with = "String")] Time);
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[cfg_attr(feature = "scenarios", derive(schemars::JsonSchema))]
+#[cfg_attr(feature = "scenarios", schemars(inline))]
+pub struct Date(#[cfg_attr(feature = "scenarios", schemars(with = "String"))] Time);
 
 impl Date {
     /// The time since 1970.

@@ -3,15 +3,15 @@
 use std::fmt;
 use std::marker::PhantomData;
 
-use schemars::JsonSchema;
 use serde::de::value::{MapAccessDeserializer, SeqAccessDeserializer};
 use serde::de::{self, MapAccess, SeqAccess, Visitor};
 use serde::{Deserialize, Deserializer};
 use stormglass_core::id::NodeId;
 
 /// The nodes of a group.
-#[derive(Clone, Debug, JsonSchema)]
-#[schemars(untagged, inline)]
+#[derive(Clone, Debug)]
+#[cfg_attr(feature = "scenarios", derive(schemars::JsonSchema))]
+#[cfg_attr(feature = "scenarios", schemars(untagged, inline))]
 #[non_exhaustive]
 pub enum Nodes {
     /// This many nodes.
@@ -57,8 +57,9 @@ impl<'de> Visitor<'de> for NodesVisitor {
 }
 
 /// A text, or a table with more settings.
-#[derive(Clone, Debug, JsonSchema)]
-#[schemars(untagged, inline)]
+#[derive(Clone, Debug)]
+#[cfg_attr(feature = "scenarios", derive(schemars::JsonSchema))]
+#[cfg_attr(feature = "scenarios", schemars(untagged, inline))]
 pub enum TextOr<T> {
     /// A text with placeholders.
     Text(String),

@@ -2,14 +2,14 @@
 
 use std::collections::BTreeMap;
 
-use schemars::JsonSchema;
 use serde::Deserialize;
 use stormglass_core::time::Duration;
 
 use super::{File, Limits, TextOr};
 
 /// How many nodes have a role, by their logs. Nodes that are down or paused do not count.
-#[derive(Clone, Copy, Debug, Default, Deserialize, JsonSchema)]
+#[derive(Clone, Copy, Debug, Default, Deserialize)]
+#[cfg_attr(feature = "scenarios", derive(schemars::JsonSchema))]
 #[serde(rename_all = "kebab-case", deny_unknown_fields, default)]
 #[non_exhaustive]
 pub struct RoleBounds {
@@ -25,7 +25,8 @@ pub struct RoleBounds {
 
 /// A program that judges the history. It reads one line of JSON for each invocation and completion, and exits with 0, or prints what is
 /// wrong and exits with 1. It runs in the simulation, on a host of its own.
-#[derive(Clone, Debug, Deserialize, JsonSchema)]
+#[derive(Clone, Debug, Deserialize)]
+#[cfg_attr(feature = "scenarios", derive(schemars::JsonSchema))]
 #[serde(rename_all = "kebab-case", deny_unknown_fields)]
 #[non_exhaustive]
 pub struct Checker {

@@ -1,6 +1,5 @@
 //! The workloads that only programs have. A file has them as `[workload.set]`, and a scenario as the only entry of its custom workload.
 
-use schemars::JsonSchema;
 use serde::Deserialize;
 use stormglass_core::random::Ratio;
 use stormglass_plan::configure::settings;
@@ -16,7 +15,8 @@ const KEYS_MAX: u32 = 1 << 16;
 const STEPS_MAX: u32 = 64;
 
 /// The operations of client programs, in addition to `kv`, `lock` and `bank`.
-#[derive(Clone, Copy, Debug, Deserialize, JsonSchema)]
+#[derive(Clone, Copy, Debug, Deserialize)]
+#[cfg_attr(feature = "scenarios", derive(schemars::JsonSchema))]
 #[serde(rename_all = "kebab-case", deny_unknown_fields)]
 #[non_exhaustive]
 pub enum ProgramWorkload {
@@ -41,7 +41,8 @@ pub enum ProgramWorkload {
 }
 
 /// Transactions that read and write registers.
-#[derive(Clone, Copy, Debug, Deserialize, JsonSchema)]
+#[derive(Clone, Copy, Debug, Deserialize)]
+#[cfg_attr(feature = "scenarios", derive(schemars::JsonSchema))]
 #[serde(rename_all = "kebab-case", deny_unknown_fields, default)]
 #[non_exhaustive]
 pub struct Registers {
@@ -69,7 +70,8 @@ impl From<Registers> for ListAppend {
 }
 
 /// One queue, whose messages stay until a client acknowledges them.
-#[derive(Clone, Copy, Debug, Deserialize, JsonSchema)]
+#[derive(Clone, Copy, Debug, Deserialize)]
+#[cfg_attr(feature = "scenarios", derive(schemars::JsonSchema))]
 #[serde(rename_all = "kebab-case", deny_unknown_fields, default)]
 #[non_exhaustive]
 pub struct Queue {
@@ -86,7 +88,8 @@ impl Default for Queue {
 }
 
 /// Logs in the style of Kafka.
-#[derive(Clone, Copy, Debug, Deserialize, JsonSchema)]
+#[derive(Clone, Copy, Debug, Deserialize)]
+#[cfg_attr(feature = "scenarios", derive(schemars::JsonSchema))]
 #[serde(rename_all = "kebab-case", deny_unknown_fields, default)]
 #[non_exhaustive]
 pub struct Logs {
@@ -105,7 +108,8 @@ impl Default for Logs {
 }
 
 /// The starts of test commands.
-#[derive(Clone, Copy, Debug, Deserialize, JsonSchema)]
+#[derive(Clone, Copy, Debug, Deserialize)]
+#[cfg_attr(feature = "scenarios", derive(schemars::JsonSchema))]
 #[serde(rename_all = "kebab-case", deny_unknown_fields, default)]
 #[non_exhaustive]
 pub struct Commands {
@@ -120,7 +124,8 @@ impl Default for Commands {
 }
 
 /// Transactions that read lists and append to them.
-#[derive(Clone, Copy, Debug, Deserialize, JsonSchema)]
+#[derive(Clone, Copy, Debug, Deserialize)]
+#[cfg_attr(feature = "scenarios", derive(schemars::JsonSchema))]
 #[serde(rename_all = "kebab-case", deny_unknown_fields, default)]
 #[non_exhaustive]
 pub struct ListAppend {
@@ -141,7 +146,8 @@ impl Default for ListAppend {
 }
 
 /// Adds and reads of one object.
-#[derive(Clone, Copy, Debug, Deserialize, JsonSchema)]
+#[derive(Clone, Copy, Debug, Deserialize)]
+#[cfg_attr(feature = "scenarios", derive(schemars::JsonSchema))]
 #[serde(rename_all = "kebab-case", deny_unknown_fields, default)]
 #[non_exhaustive]
 pub struct AddsAndReads {
@@ -160,7 +166,8 @@ impl Default for AddsAndReads {
 }
 
 /// Operations of one kind.
-#[derive(Clone, Copy, Debug, Deserialize, JsonSchema)]
+#[derive(Clone, Copy, Debug, Deserialize)]
+#[cfg_attr(feature = "scenarios", derive(schemars::JsonSchema))]
 #[serde(rename_all = "kebab-case", deny_unknown_fields, default)]
 #[non_exhaustive]
 pub struct Calls {

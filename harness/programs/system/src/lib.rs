@@ -60,6 +60,19 @@
 //! `short-io` does only what Linux can do, so it excuses nothing. Its targets are nodes, not clients. It shortens blocking writes and interrupts `epoll_wait` and sockets
 //! with a timeout in every program, as stopping and continuing a process can. It interrupts `poll` and `select` if the program handles a signal, and other reads and writes if that handler lacks
 //! `SA_RESTART`. No handler runs.
+//!
+//! # Features
+//!
+//! All features are on by default. Without them, the crate builds faster, and still runs programs of this computer and of packages under every fault.
+//!
+//! | feature | adds |
+//! |---|---|
+//! | `images` | hosts with an `image` |
+//! | `inspection` | stacks, shells, gdb and packets of a run, and the readable names of C++ functions |
+//! | `scenarios` | files of scenarios, the schema of the settings, and log filters |
+
+// The build with all features finds what nothing uses.
+#![cfg_attr(not(all(feature = "images", feature = "inspection")), allow(dead_code, unreachable_pub))]
 
 #[cfg(all(target_os = "linux", target_arch = "x86_64"))]
 mod system;
@@ -72,6 +85,12 @@ mod requirement;
 #[doc(hidden)]
 pub use ending::{Ending, Surroundings};
 pub use requirement::Requirement;
+#[cfg(feature = "images")]
 #[doc(hidden)]
-pub use system::{CHANGED, Execution, Inspection, add_files_read, have_files_changed, unpack_image};
+pub use system::unpack_image;
+#[doc(hidden)]
+pub use system::{CHANGED, add_files_read, have_files_changed};
+#[cfg(feature = "inspection")]
+#[doc(hidden)]
+pub use system::{Execution, Inspection};
 pub use system::{requirements, save_files, subject, unpack};

@@ -10,11 +10,13 @@ mod nodes;
 mod clients;
 mod checks;
 mod factory;
+#[cfg(feature = "inspection")]
 mod inspection;
 
 pub use factory::subject::{requirements, save_files, subject};
 pub use host::files_read::{CHANGED, add_files_read, have_files_changed};
-pub use inspection::Inspection;
-pub use inspection::execution::Execution;
+#[cfg(feature = "inspection")]
+pub use inspection::{Inspection, execution::Execution};
+#[cfg(feature = "images")]
 pub use software::images::fetching::unpack_image;
 pub use software::packages::unpacking::unpack;

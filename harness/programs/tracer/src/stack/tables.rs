@@ -126,13 +126,11 @@ impl Tables {
         let near = &earlier[earlier.len().saturating_sub(MOST_NAMES)..];
         let names = near.iter().filter(|(range, _)| range.contains(&address)).map(|(_, name)| name);
         let name = names.min_by_key(|name| (name.starts_with('_'), name.len()))?;
-        let of_cpp = || {
-            let options = cpp_demangle::DemangleOptions::new().no_params().no_return_type();
-            cpp_demangle::Symbol::new(name.as_bytes()).ok()?.demangle_with_options(&options).ok()
-        };
         let name = match rustc_demangle::try_demangle(name) {
             Ok(name) => format!("{name:#}"),
-            Err(_) => name.starts_with("_Z").then(of_cpp).flatten().unwrap_or_else(|| name.clone()),
+            #[cfg(feature = "cpp-names")]
+            Err(_) if name.starts_with("_Z") => demangle_cpp(name).unwrap_or_else(|| name.clone()),
+            Err(_) => name.clone(),
         };
         Some(name.chars().take(LONGEST_NAME).collect())
     }
@@ -164,6 +162,12 @@ impl Tables {
         }
         Some((caller.0[Frame::INSTRUCTION] != 0).then_some(caller))
     }
+}
+
+#[cfg(feature = "cpp-names")]
+fn demangle_cpp(name: &str) -> Option<String> {
+    let options = cpp_demangle::DemangleOptions::new().no_params().no_return_type();
+    cpp_demangle::Symbol::new(name.as_bytes()).ok()?.demangle_with_options(&options).ok()
 }
 
 fn section(elf: &mut Elf<'_>, name: &str) -> Option<(u64, Vec<u8>)> {

@@ -128,7 +128,10 @@ impl Subject for AnyWorkload {
     }
 
     fn settings_schema(&self) -> Option<SettingsSchema> {
-        Some(SettingsSchema::of::<Settings>())
+        #[cfg(feature = "scenarios")]
+        return Some(SettingsSchema::of::<Settings>());
+        #[cfg(not(feature = "scenarios"))]
+        None
     }
 
     fn settings(&self) -> toml::Table {

@@ -14,7 +14,8 @@ use stormglass_plan::problem::Problem;
 use super::command_line::CommandLine;
 use super::given_files::HOME;
 use super::written::Written;
-use crate::system::software::images::{self, Image, USUAL_PATH};
+use crate::system::software::image::{self, Image, USUAL_PATH};
+use crate::system::software::images;
 
 pub(crate) struct Container {
     /// With its name in the scenario.
@@ -98,7 +99,7 @@ impl Container {
     }
 
     /// The health check of its image. A pattern `ready` takes its place.
-    fn usual_check(&self, group: &Program) -> images::HealthCheck {
+    fn usual_check(&self, group: &Program) -> image::HealthCheck {
         self.image()
             .filter(|_| group.ready.is_none())
             .and_then(|it| it.defaults.healthcheck.clone())

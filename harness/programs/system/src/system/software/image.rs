@@ -1,0 +1,44 @@
+//! What a host takes from its image.
+
+mod users;
+
+use std::collections::BTreeMap;
+use std::sync::Arc;
+
+use serde::Deserialize;
+use stormglass_linux::ImageFiles;
+
+/// The `PATH` of an image that sets none.
+pub(crate) const USUAL_PATH: &str = "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin";
+
+/// An unpacked image.
+pub(crate) struct Image {
+    pub(crate) digest: String,
+    pub(crate) files: Arc<ImageFiles>,
+    pub(crate) defaults: Defaults,
+}
+
+/// How its containers start. Builders write `null` for what is not set.
+#[derive(Default, Deserialize)]
+#[serde(rename_all = "PascalCase", default)]
+pub(crate) struct Defaults {
+    pub(crate) entrypoint: Option<Vec<String>>,
+    pub(crate) cmd: Option<Vec<String>>,
+    pub(crate) env: Option<Vec<String>>,
+    pub(crate) user: Option<String>,
+    pub(crate) working_dir: Option<String>,
+    pub(crate) volumes: Option<BTreeMap<String, serde::de::IgnoredAny>>,
+    pub(crate) healthcheck: Option<HealthCheck>,
+}
+
+/// Times are in nanoseconds, and 0 means the default.
+#[derive(Clone, Default, Deserialize)]
+#[serde(rename_all = "PascalCase", default)]
+pub(crate) struct HealthCheck {
+    pub(crate) test: Option<Vec<String>>,
+    pub(crate) interval: u64,
+    pub(crate) timeout: u64,
+    pub(crate) start_period: u64,
+    pub(crate) start_interval: u64,
+    pub(crate) retries: u32,
+}
