@@ -10,7 +10,7 @@ servers := "etcd zookeeper consul redis-sentinel postgres nats haproxy nginx kee
 packages := env("STORMGLASS_PACKAGES", justfile_directory() / "target/tools/packages")
 
 # The Python scripts of the gate.
-scripts := ".ci/releases .ci/steps .ci/mutants.py .ci/dist .ci/light.py .ci/test_times.py"
+scripts := ".ci/releases .ci/steps .ci/mutants.py .ci/dist .ci/light.py .ci/hosts.py .ci/test_times.py"
 
 # Lists the recipes.
 default:
@@ -83,7 +83,7 @@ lint:
     mypy --strict --cache-dir target/mypy --python-version 3.11 harness/programs/system/benches scenarios/benches
     for file in systems-under-test/servers/*/*.py systems-under-test/shop/*.py; do mypy --strict --cache-dir target/mypy --python-version 3.11 --ignore-missing-imports $file || exit; done
     cargo fmt --all --check
-    rustfmt --check --edition 2024 harness/plan/src/fault/*.rs
+    rustfmt --check --edition 2024 harness/plan/src/fault/*.rs harness/hosts/src/hosts/unsupported.rs harness/hosts/outside/tests/*.rs harness/hosts/outside/tests/*/*.rs
     cargo clippy --workspace --all-targets --features stormglass-pairs/pairs,stormglass-book/templates -- -D warnings
     cargo clippy -p stormglass-sim -- -D warnings
     cargo clippy -p stormglass-programs --no-default-features -- -D warnings
@@ -356,6 +356,11 @@ bench-flavours:
     cargo build -p stormglass-init
     python3 -B scenarios/benches/flavours.py target/debug/stormglass-init target/bench-flavours
 
+# Compares closures on tokio with turmoil: CPU seconds for each seed, in Cargo's default profile and optimized, and the cold build.
+[group('measure')]
+bench-hosts *parts:
+    python3 -B .ci/hosts.py bench {{parts}}
+
 # Runs a virtual day and ten days of a deployment, and compares their CPU time and memory.
 [group('measure')]
 bench-days:
@@ -523,6 +528,12 @@ dist-test:
 [group('release')]
 light-test *arguments:
     python3 -B .ci/light.py {{arguments}}
+
+# Tests closures on tokio outside the checkout, with the newest axum, tonic, chitchat and tokio-postgres, under Cargo and nextest.
+[group('release')]
+hosts-test $STORMGLASS_PACKAGES=packages:
+    .ci/tools packages cargo-nextest
+    python3 -B .ci/hosts.py test
 
 # Packages every crate and builds it from its package, without uploading. `--no-verify` leaves out the builds.
 [group('release')]

@@ -34,6 +34,8 @@ nav:
       - limits.md
   - Test your Rust code:
       - first-test.md
+      - tokio.md
+      - scripts.md
       - operations.md
       - your-crate.md
       - tutorial.md
@@ -87,6 +89,7 @@ nav:
       - reference/scenarios.md
       - reference/faults.md
       - reference/points.md
+      - reference/scripts.md
       - reference/kept.md
       - reference/workloads.md
       - reference/exits.md
@@ -104,4 +107,5 @@ nav:
       - decisions/determinism.md
       - decisions/plans.md
       - decisions/kept.md
+      - decisions/scripts.md
       - decisions/programs.md

@@ -12,6 +12,9 @@ mod guides {
     struct Async;
     #[doc = include_str!("scripts.md")]
     struct Scripts;
+    #[cfg(all(target_os = "linux", target_arch = "x86_64"))]
+    #[doc = include_str!("tokio.md")]
+    struct Tokio;
     #[doc = include_str!("blocking.md")]
     struct Blocking;
     #[doc = include_str!("ci.md")]

@@ -100,6 +100,7 @@ def steps(seeds: str, drills: range) -> list[Step]:
         Step("bugs", "cargo run -q -- bugs --searches 1 --limit 5000"),
         Step("slurm", "just fleet-slurm"),
         Step("small/light", "just light-test --newest"),
+        Step("small/hosts", "just hosts-test"),
         Step("small/linking", "just linking-test"),
         Step("small/bench", "just bench --quick"),
         Step("dependencies", DEPENDENCIES),

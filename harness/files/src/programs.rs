@@ -56,7 +56,6 @@ pub use hosts::{FileSystem, Lookups};
 pub use judging::SetUp;
 pub use judging::{Checker, RoleBounds};
 pub use outline::outline;
-#[doc(hidden)]
 pub use script::Script;
 pub(crate) use tables::{add_tables, complete};
 pub(crate) use workload::unknown as unknown_workload;
@@ -83,11 +82,10 @@ pub struct Settings {
     #[cfg_attr(feature = "scenarios", schemars(skip))]
     pub change: Vec<Change>,
     /// The command that drives the faults.
-    #[schemars(skip)]
-    #[doc(hidden)]
+    #[cfg_attr(feature = "scenarios", schemars(skip))]
     pub script: Option<Script>,
     /// In a saved plan: the test in Rust whose closures its hosts run.
-    #[schemars(skip)]
+    #[cfg_attr(feature = "scenarios", schemars(skip))]
     #[doc(hidden)]
     pub test: Option<String>,
     /// With the workloads `list-append` and `rw-register`: the level that transactions keep. Default: `strict-serializable`.

@@ -72,6 +72,8 @@ pub use compat::{check, explore, plan};
 pub use stormglass_cli::{App, Library};
 pub use stormglass_core::prelude;
 pub use stormglass_explore::{AvailabilityModel, Registry, SystemUnderTest, linearizable_kv};
+#[cfg(feature = "hosts")]
+pub use stormglass_hosts::{Hosts, hosts};
 pub use stormglass_plan::scenario::Scenario;
 pub use stormglass_sim::{Journal, Sim, sim};
 pub use stormglass_subject::{Migrations, NameKind};

@@ -177,6 +177,12 @@ pub trait AnySystem: Send + Sync {
     fn has_requests(&self) -> bool {
         true
     }
+
+    /// The checks that are assertions of the user, in addition to those that the facts of the system name.
+    #[doc(hidden)]
+    fn further_assertions(&self) -> Vec<&'static str> {
+        Vec::new()
+    }
 }
 
 /// How timelines and pages show a record of a trace.

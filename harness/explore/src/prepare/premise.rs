@@ -24,7 +24,9 @@ impl Trial {
         match CheckFacts::of(self.system.facts()).assertions {
             Assertions::AllButJudges => is_own && !subject.judges().contains(&check),
             Assertions::AllBut(built_in) => is_own && !built_in.contains(&check),
-            Assertions::Only(names) => names.contains(&check),
+            Assertions::Only(names) => {
+                names.contains(&check) || subject.further_assertions().contains(&check)
+            }
         }
     }
 }

@@ -10,7 +10,8 @@ use stormglass_plan::scenario::OpenScenario;
 use super::{File, Limits, TextOr, cores};
 
 /// A command that drives the faults with `stormglass-script`. It starts on a host of its own when all nodes are ready, and must exit with status 0.
-#[derive(Clone, Debug, Deserialize, schemars::JsonSchema)]
+#[derive(Clone, Debug, Deserialize)]
+#[cfg_attr(feature = "scenarios", derive(schemars::JsonSchema))]
 #[serde(rename_all = "kebab-case", deny_unknown_fields)]
 #[non_exhaustive]
 pub struct Script {

@@ -85,6 +85,9 @@ mod requirement;
 #[doc(hidden)]
 pub use ending::{Ending, Surroundings};
 pub use requirement::Requirement;
+#[cfg(all(target_os = "linux", target_arch = "x86_64"))]
+#[doc(hidden)]
+pub use system::internal;
 #[cfg(feature = "images")]
 #[doc(hidden)]
 pub use system::unpack_image;

@@ -14,6 +14,15 @@ mod factory;
 #[cfg(feature = "inspection")]
 mod inspection;
 
+/// What only the crates of Stormglass use. It can change in any release.
+pub mod internal {
+    pub use stormglass_linux::internal::CHANNEL;
+
+    pub use super::factory::subject::subject_of_test;
+    pub use super::settings::test::{Assertion, EventCheck, HistoryCheck, TEST_PROGRAM, TestCode};
+    pub use super::workloads::draw::of_test::workload_of_test;
+}
+
 pub use factory::subject::{requirements, save_files, subject};
 pub use host::files_read::{CHANGED, add_files_read, have_files_changed};
 #[cfg(feature = "inspection")]

@@ -154,6 +154,10 @@ impl<S: System<Op: Operations>> AnySystem for Fixed<S> {
         true
     }
 
+    fn further_assertions(&self) -> Vec<&'static str> {
+        Vec::new()
+    }
+
     fn writes_missing_in(&self, history: &dyn ClientHistory, span: Range<Time>) -> BTreeSet<OperationId> {
         self.tested.missing(history, span)
     }

@@ -3,6 +3,7 @@
 mod assertions;
 mod changes;
 mod checker;
+pub(crate) mod closures;
 mod commands;
 mod dead_threads;
 mod eventual;

@@ -1,6 +1,7 @@
 //! Clients. Each waits until the nodes are ready, and then passes its operations to a program or a built-in protocol.
 
 mod built_in;
+mod closure;
 mod commands;
 mod consumer;
 mod http;
@@ -30,6 +31,7 @@ use crate::system::settings::client::Kind;
 use crate::system::settings::layout::ip_of;
 use crate::system::workloads::operation::Operation;
 use built_in::BuiltIn;
+use closure::ClientClosure;
 use maelstrom::caller::Caller;
 use program::ClientProgram;
 
@@ -65,6 +67,7 @@ pub(crate) struct AnyClient {
 #[derive(Clone)]
 enum Driver {
     Program(Box<ClientProgram>),
+    Closure(Box<ClientClosure>),
     BuiltIn(Box<BuiltIn>),
     Maelstrom(Box<Caller>),
 }
@@ -124,6 +127,7 @@ impl AnyClient {
             cx.set_timer(Timer::Timeout, settings.timeout);
         }
         let driver = self.driver.get_or_insert_with(|| match &settings.kind {
+            Kind::Program(launch) if launch.is_test() => Driver::Closure(Box::default()),
             Kind::Program(_) => Driver::Program(Box::default()),
             Kind::Maelstrom => Driver::Maelstrom(Box::default()),
             Kind::BuiltIn(settings) => {
@@ -132,6 +136,7 @@ impl AnyClient {
         });
         match (driver, &settings.kind) {
             (Driver::Program(program), Kind::Program(launch)) => program.step(stimulus, launch, member, cx),
+            (Driver::Closure(closure), Kind::Program(launch)) => closure.step(stimulus, launch, member, cx),
             (Driver::BuiltIn(client), Kind::BuiltIn(settings)) => client.step(stimulus, settings, member, cx),
             (Driver::Maelstrom(caller), _) => match stimulus {
                 Stimulus::Invoke(op) => caller.invoke(op, member, cx),
@@ -199,6 +204,7 @@ impl<S: HostSystem> Client<S> for AnyClient {
     fn digest(&self) -> u64 {
         match &self.driver {
             Some(Driver::Program(program)) => program.digest(),
+            Some(Driver::Closure(closure)) => closure.digest(),
             _ => self.stage.as_ref().map_or(0, |stage| stage.process.digest()),
         }
     }

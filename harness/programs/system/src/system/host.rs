@@ -16,4 +16,5 @@ pub(crate) mod member;
 mod placeholders;
 mod prepared;
 pub(crate) mod shell;
+mod told;
 pub(crate) mod triggers;

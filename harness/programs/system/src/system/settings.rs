@@ -17,4 +17,5 @@ pub(crate) mod script;
 pub(crate) mod sdk;
 pub(crate) mod system;
 pub(crate) mod template;
+pub(crate) mod test;
 mod written;

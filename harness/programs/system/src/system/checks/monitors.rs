@@ -27,7 +27,6 @@ use stormglass_core::verdict::{Verdict, Violation};
 use stormglass_plan::internal::ViolationDetails;
 use stormglass_subject::internal::log_lines;
 
-use super::assertions;
 use super::changes::ChangesHappen;
 use super::excuses::Excuses;
 use super::last_words::LastWords;
@@ -38,6 +37,7 @@ use super::script::ScriptEnds;
 use super::services::Services;
 use super::system::CheckedSystem;
 use super::warnings::Warnings;
+use super::{assertions, closures};
 use crate::system::host::event::Event;
 use crate::system::nodes::port;
 use crate::system::settings::group::Group;
@@ -80,12 +80,16 @@ pub(crate) fn of<S: CheckedSystem>(settings: &Arc<SystemSettings>) -> Vec<Box<dy
     if is_listed || !settings.changes.is_empty() {
         monitors.push(Box::new(ChangesHappen::new(settings)));
     }
-    let mut launches =
-        settings.groups.iter().map(Group::launch).chain(settings.client.as_ref().and_then(|it| it.launch()));
+    let mut launches = settings
+        .groups
+        .iter()
+        .map(Group::launch)
+        .chain(settings.client.as_ref().and_then(|it| it.launch()))
+        .chain(&settings.script);
     if is_listed || settings.script.is_some() {
         monitors.push(Box::new(ScriptEnds::default()));
     }
-    if is_listed || launches.any(|launch| launch.has_assertions) || settings.script.is_some() {
+    if is_listed || launches.any(|launch| launch.has_assertions) {
         monitors.push(Box::new(assertions::AssertionsHold::default()));
     }
     if is_listed || settings.promises.workload == WorkloadKind::Commands {
@@ -94,6 +98,7 @@ pub(crate) fn of<S: CheckedSystem>(settings: &Arc<SystemSettings>) -> Vec<Box<dy
     if is_listed || !settings.roles.is_empty() {
         monitors.push(Box::new(RolesAreBounded::new(settings)));
     }
+    monitors.extend(settings.test.iter().flat_map(|test| closures::monitors(test)));
     monitors
 }
 

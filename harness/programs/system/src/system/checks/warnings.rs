@@ -47,6 +47,7 @@ impl Warnings {
             lacks_judges: (settings.promises.workload == WorkloadKind::Nothing
                 && settings.roles.is_empty()
                 && settings.script.is_none()
+                && settings.test.as_ref().is_none_or(|test| test.monitors.is_empty())
                 && settings.groups.iter().all(|group| group.launch().health.is_none()))
             .then_some(true),
             texts: settings

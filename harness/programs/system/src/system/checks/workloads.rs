@@ -29,6 +29,7 @@ use super::progress::{ABOUT_EVERY_KIND, ABOUT_FINAL_READS, FINAL_READS, every_ki
 use super::system::CheckedSystem;
 use super::{assertions, changes, checker, commands, eventual, monitors, set_up};
 use crate::system::settings::promises::Promises;
+use crate::system::settings::test::TestCode;
 use crate::system::workloads::kind::WorkloadKind;
 use crate::system::workloads::operation::{Operation, Returned};
 use histories::{AnyHistory, CONVERGES, renamed, successes, typed, violated_by};
@@ -75,6 +76,23 @@ pub(crate) fn judged<S: CheckedSystem>(promises: &Promises) -> SystemUnderTest<S
         true => system,
         false => system.partly_judged_by(weights::CHECK, weights::ABOUT, weights::judge),
     }
+}
+
+/// Adds the judges of a test in Rust.
+pub(crate) fn with_judges_of<S: CheckedSystem>(
+    test: &TestCode,
+    system: SystemUnderTest<S>,
+) -> SystemUnderTest<S> {
+    test.judges.iter().cloned().fold(system, |system, (name, judge)| {
+        system.judged_by(name, "a check of this test", move |history| {
+            let op = |op: &Operation| {
+                if let Operation::Test { json, .. } = op { Some(json.clone()) } else { None }
+            };
+            judge(&typed(history, op, |it| {
+                if let Returned::Test { json, .. } = it { Some(json.clone()) } else { None }
+            }))
+        })
+    })
 }
 
 fn of_workload<S: CheckedSystem>(promises: &Promises) -> SystemUnderTest<S> {
@@ -156,6 +174,7 @@ fn of_workload<S: CheckedSystem>(promises: &Promises) -> SystemUnderTest<S> {
         WorkloadKind::Commands => {
             system.without_vacuity().run_judged_by(commands::END, commands::ABOUT_END, commands::commands_end)
         }
+        WorkloadKind::Test => system,
         WorkloadKind::Nothing => system.without_vacuity(),
     }
 }

@@ -149,6 +149,7 @@ fn returned(op: &Operation, fields: &Fields) -> Result<Returned, BadLine> {
         Operation::Resume { .. } => Returned::Offsets(
             rows(value("a list of [KEY,OFFSET]")?)?.into_iter().map(<[u64; 2]>::into).collect(),
         ),
+        Operation::Test { .. } => return malformed("only a test in Rust can execute this operation"),
         Operation::Enqueue { .. } | Operation::Ack | Operation::Commit | Operation::Command { .. } => {
             Returned::Done
         }

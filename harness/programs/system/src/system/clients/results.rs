@@ -34,6 +34,7 @@ pub(crate) fn result_as_json(op: &Operation, returned: &Returned) -> Option<(&'s
         Returned::Text(text) => ("value", json!(text)),
         Returned::Offset(offset) => ("offset", json!(offset)),
         Returned::Messages(_, messages) => ("value", json!(messages)),
+        Returned::Test { json, .. } => ("value", serde_json::from_str(json).unwrap_or_default()),
         Returned::Offsets(offsets) => ("value", json!(offsets)),
         Returned::Kv(KvRet::Written)
         | Returned::Lock(_)

@@ -15,6 +15,7 @@ use super::programs::Programs;
 use crate::system::host::files_read::checksum;
 use crate::system::settings::launch::Launch;
 use crate::system::settings::system::SystemSettings;
+use crate::system::settings::test::TEST_PROGRAM;
 use crate::system::software::lookup::RealFiles;
 
 /// A warning names at most this many files.
@@ -34,7 +35,8 @@ pub(crate) fn record(mut programs: Programs, plan: &mut Plan) {
     };
     let inputs = opened
         .iter()
-        .filter(|(_, real)| !is_of_image(real))
+        // Each build changes the executable of a test.
+        .filter(|(path, real)| !is_of_image(real) && *path != TEST_PROGRAM)
         .filter_map(|(path, real)| Some((path.clone(), fingerprint(real, &settings).ok()?.into())));
     let inputs = inputs.chain([(PROCESSOR.to_owned(), stormglass_linux::real_processor().into())]);
     let inputs = inputs.chain(images.into_iter().map(|(key, digest)| (key, digest.into())));

@@ -22,7 +22,8 @@ use crate::system::host::context::HostSystem;
 use crate::system::host::event::{Event, Message, Timer};
 use crate::system::host::member::{Member, Names, OpenedFiles};
 use crate::system::nodes::ProgramNode;
-use crate::system::settings::group::{Group, interned};
+use crate::system::output::text::interned;
+use crate::system::settings::group::Group;
 use crate::system::settings::system::SystemSettings;
 use crate::system::workloads::commands;
 use crate::system::workloads::operation::{Answer, Operation};
@@ -160,6 +161,7 @@ impl System for Programs {
     fn configured_roles(&self) -> Vec<Role> {
         let mut roles: Vec<Role> =
             self.settings.groups.iter().flat_map(Group::all_roles).chain([Role::STOPPED]).collect();
+        roles.extend(self.settings.test.iter().flat_map(|_| [Role::LEADER, Role::FOLLOWER, Role::CANDIDATE]));
         roles.sort_unstable();
         roles.dedup();
         roles

@@ -108,6 +108,9 @@ fn set(params: &mut Table, key: &str, value: Value) {
 
 /// Makes the test commands the workload, if there are any and it has no other. Returns whether they are.
 fn add_commands(programs: &Programs, scenario: &mut OpenScenario) -> Result<bool, Problem> {
+    if programs.settings.test.is_some() {
+        return Ok(false);
+    }
     let mut bare = scenario.clone();
     bare.workload = None;
     let found = find(&programs.settings, &calm_plan(programs, &bare)?.placed_cluster())?;

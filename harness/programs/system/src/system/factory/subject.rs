@@ -1,5 +1,6 @@
 //! The system as a registry holds it.
 
+use std::borrow::Cow;
 use std::collections::BTreeSet;
 use std::io;
 use std::ops::Range;
@@ -37,11 +38,13 @@ use super::client_death::keep_clients_alive;
 use super::programs::Programs;
 use super::{inputs, set_up, vocabulary};
 use crate::requirement::{PLATFORM, Requirement};
+use crate::system::checks::closures;
 use crate::system::checks::monitors::LIMITS;
-use crate::system::checks::workloads::{judged, key_values};
+use crate::system::checks::workloads::{judged, key_values, with_judges_of};
 use crate::system::host::files_read::FilesRead;
 use crate::system::settings::promises::Promises;
 use crate::system::settings::system::SystemSettings;
+use crate::system::settings::test::TestCode;
 use crate::system::workloads::draw::EVENTUAL;
 use crate::system::workloads::kind::{WORKLOAD, WorkloadKind};
 use crate::system::workloads::operation::{Answer, Operation};
@@ -49,7 +52,13 @@ use crate::system::workloads::operation::{Answer, Operation};
 /// The system `programs`, for a registry. The workload of a scenario decides which checks judge its clients.
 #[must_use]
 pub fn subject() -> Box<dyn Subject> {
-    Box::new(AnyWorkload)
+    Box::new(AnyWorkload(None))
+}
+
+/// The same for the test in Rust with this name. The workload of its scenario must come from `workload_of_test`.
+#[must_use]
+pub fn subject_of_test(name: &str, code: TestCode) -> Box<dyn Subject> {
+    Box::new(AnyWorkload(Some(Test { name: name.to_owned(), code: code.register(name) })))
 }
 
 /// Tests whether this computer can run programs.
@@ -69,27 +78,46 @@ pub fn save_files(disk: &Disk, folder: &Path) -> io::Result<()> {
 }
 
 /// Passes each scenario and plan to a system with the judges of its workload.
-struct AnyWorkload;
+struct AnyWorkload(Option<Test>);
+
+#[derive(Clone)]
+struct Test {
+    name: String,
+    code: Arc<TestCode>,
+}
+
+/// The settings with the present name of their test, if they have one. It may have been renamed since a plan was saved.
+fn for_test<'p>(test: Option<&Test>, params: &'p toml::Table) -> Cow<'p, toml::Table> {
+    let mut params = Cow::Borrowed(params);
+    if let Some(test) = test {
+        params.to_mut().insert("test".to_owned(), test.name.clone().into());
+    }
+    params
+}
 
 impl AnyWorkload {
-    fn with(promises: &Promises) -> Box<dyn Subject> {
+    fn with(&self, promises: &Promises) -> Box<dyn Subject> {
+        let system = self
+            .0
+            .iter()
+            .fold(judged::<Programs>(promises), |system, test| with_judges_of(&test.code, system));
         let system: Arc<dyn AnySystem> =
-            Arc::new(WithRealFiles(judged::<Programs>(promises).erased(), promises.workload));
+            Arc::new(WithRealFiles(system.erased(), promises.workload, self.0.clone()));
         system.into()
     }
 
     /// Invalid settings are reported when the system is configured.
-    fn with_settings(params: &toml::Table) -> Box<dyn Subject> {
+    fn with_settings(&self, params: &toml::Table) -> Box<dyn Subject> {
         let promises = Settings::read(params).and_then(|settings| Promises::new(&settings));
-        AnyWorkload::with(&promises.unwrap_or_default())
+        self.with(&promises.unwrap_or_default())
     }
 
-    fn for_plan(source: &Source) -> Box<dyn Subject> {
+    fn for_plan(&self, source: &Source) -> Box<dyn Subject> {
         let plan: toml::Table = source.text.parse().unwrap_or_default();
         let mut params = plan.get("params").and_then(toml::Value::as_table).unwrap_or(&plan).clone();
         // A missing variable is reported when the plan is read.
         _ = variables::resolve(&mut params);
-        AnyWorkload::with_settings(&params)
+        self.with_settings(&params)
     }
 }
 
@@ -116,15 +144,15 @@ impl Subject for AnyWorkload {
     }
 
     fn roles(&self) -> Vec<&'static str> {
-        AnyWorkload::with(&Promises::default()).roles()
+        self.with(&Promises::default()).roles()
     }
 
     fn drawn_settings(&self) -> Vec<DrawnSetting> {
-        AnyWorkload::with(&Promises::default()).drawn_settings()
+        self.with(&Promises::default()).drawn_settings()
     }
 
     fn migrations(&self) -> Migrations {
-        AnyWorkload::with(&Promises::default()).migrations()
+        self.with(&Promises::default()).migrations()
     }
 
     fn settings_schema(&self) -> Option<SettingsSchema> {
@@ -135,14 +163,12 @@ impl Subject for AnyWorkload {
     }
 
     fn settings(&self) -> toml::Table {
-        AnyWorkload::with(&Promises::default()).settings()
+        self.with(&Promises::default()).settings()
     }
 
     fn checks(&self) -> Vec<CheckInfo> {
-        let mut all = AnyWorkload::with(&Promises::default()).checks();
-        for check in
-            Promises::of_every_kind().iter().flat_map(|promises| AnyWorkload::with(promises).checks())
-        {
+        let mut all = self.with(&Promises::default()).checks();
+        for check in Promises::of_every_kind().iter().flat_map(|promises| self.with(promises).checks()) {
             if all.iter().all(|known| known.name != check.name) {
                 all.push(check);
             }
@@ -152,8 +178,9 @@ impl Subject for AnyWorkload {
 
     fn case(&self, scenario: &Scenario) -> Result<Box<dyn Case>, Problem> {
         let mut scenario = scenario.clone();
+        scenario.params = for_test(self.0.as_ref(), &scenario.params).into_owned();
         if let Some(workload) = &mut scenario.workload {
-            let name = workload_name(workload)?;
+            let name = if self.0.is_some() { "test" } else { workload_name(workload)? };
             if name != "kv" {
                 scenario.params.insert(WORKLOAD.to_owned(), name.into());
             }
@@ -175,20 +202,20 @@ impl Subject for AnyWorkload {
         {
             table.insert(EVENTUAL.to_owned(), true.into());
         }
-        AnyWorkload::with_settings(&scenario.params).case(&scenario)
+        self.with_settings(&scenario.params).case(&scenario)
     }
 
     fn saved_case(&self, source: &Source) -> Result<Box<dyn Case>, Diagnostics> {
-        AnyWorkload::for_plan(source).saved_case(source)
+        self.for_plan(source).saved_case(source)
     }
 
     fn regression(&self, source: &Source) -> Result<Regression, Diagnostics> {
-        AnyWorkload::for_plan(source).regression(source)
+        self.for_plan(source).regression(source)
     }
 }
 
 /// Adds to the system of one workload what follows from its use of real files and its logs.
-struct WithRealFiles(Arc<dyn AnySystem>, WorkloadKind);
+struct WithRealFiles(Arc<dyn AnySystem>, WorkloadKind, Option<Test>);
 
 #[deny(clippy::missing_trait_methods)]
 impl AnySystem for WithRealFiles {
@@ -198,6 +225,7 @@ impl AnySystem for WithRealFiles {
         params: &toml::Table,
         bug: Option<&str>,
     ) -> Result<Arc<dyn ConfiguredSystem>, Problem> {
+        let params = &*for_test(self.2.as_ref(), params);
         let with_place = |problem| SystemSettings::read(params).err().unwrap_or(problem);
         self.0.configure(params, bug).map_err(with_place)
     }
@@ -230,12 +258,12 @@ impl AnySystem for WithRealFiles {
     }
 
     fn record_inputs(&self, plan: &mut Plan) -> Result<(), Problem> {
-        inputs::record(Programs::read(&plan.params)?, plan);
+        inputs::record(Programs::read(&for_test(self.2.as_ref(), &plan.params))?, plan);
         Ok(())
     }
 
     fn changed_inputs(&self, plan: &Plan) -> Option<String> {
-        inputs::differences(&SystemSettings::read(&plan.params).ok()?, plan)
+        inputs::differences(&SystemSettings::read(&for_test(self.2.as_ref(), &plan.params)).ok()?, plan)
     }
 
     fn vocabulary(&self, plan: &Plan) -> Vocabulary {
@@ -248,7 +276,15 @@ impl AnySystem for WithRealFiles {
 
     /// Every run has limits, so their monitor is no check of this system.
     fn checks(&self) -> Vec<CheckInfo> {
-        self.0.checks().into_iter().filter(|check| check.name != LIMITS).collect()
+        let of_test = self.2.iter().flat_map(|test| closures::monitors::<Programs>(&test.code));
+        let of_test = of_test.map(|monitor| CheckInfo { name: monitor.name(), about: monitor.about() });
+        self.0.checks().into_iter().filter(|check| check.name != LIMITS).chain(of_test).collect()
+    }
+
+    fn further_assertions(&self) -> Vec<&'static str> {
+        let Some(Test { code, .. }) = &self.2 else { return Vec::new() };
+        let judges = code.judges.iter().map(|&(name, _)| name).filter(|&name| name != "linearizable");
+        closures::monitors::<Programs>(code).iter().map(|monitor| monitor.name()).chain(judges).collect()
     }
 
     fn name(&self) -> &'static str {

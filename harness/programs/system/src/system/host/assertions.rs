@@ -22,8 +22,7 @@ use super::context::Cx;
 use super::event::{Event, Held};
 use super::member::Member;
 use super::triggers;
-use crate::system::output::text::{excerpt, printable};
-use crate::system::settings::group::interned;
+use crate::system::output::text::{excerpt, interned, printable};
 
 const MOST_ASSERTIONS: usize = 10_000;
 const LONGEST_RECORD: usize = 16 << 20;

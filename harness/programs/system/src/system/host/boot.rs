@@ -10,6 +10,7 @@ use crate::system::settings::launch::Launch;
 use crate::system::settings::layout::ip_of;
 use crate::system::settings::maelstrom::Maelstrom;
 use crate::system::settings::{script, sdk};
+use crate::system::software::lookup::PROJECT;
 use crate::system::software::packages::CONFIGURED;
 use crate::system::workloads::commands;
 
@@ -24,6 +25,12 @@ impl Launch {
         config.syncs_names = self.syncs_names || self.is_ext4;
         config.has_disk = member.address.node().is_some();
         config.mounts.clone_from(&self.mounts.shown);
+        // A test finds its fixtures by the path of its package, even in a folder that hosts have for themselves.
+        let package = self
+            .is_test()
+            .then(|| self.mounts.real(PROJECT))
+            .filter(|it| !stormglass_linux::is_visible(it) && it.iter().count() > 2);
+        config.mounts.extend(package.map(|real| (real.display().to_string(), real)));
         config.layers = self.mounts.layers.folders().to_vec();
         config.limits = self.limits;
         config.traces_calls = tracing::enabled!(target: "calls", tracing::Level::TRACE);
@@ -31,7 +38,7 @@ impl Launch {
         (host.behaviours, host.user, host.orders_replacements) =
             (behaviours, self.user.clone(), self.is_ext4);
         (host.neighbourhood, host.date) = (member.neighbourhood(), member.settings.date());
-        host.has_channel = member.runs_script();
+        host.has_channel = member.runs_script() || self.is_test();
         host.listings = member.settings.listings.clone();
         host.logs = self.logs.iter().map(|(_, template)| template.text(member)).collect();
         host.logs.extend((!behaviours.logs_only_output).then(|| USUAL_LOGS.to_owned()));
@@ -94,6 +101,16 @@ impl Launch {
         let is_main = std::ptr::eq(line, &raw const self.command);
         command.has_input = member.address.client().is_some() && !member.runs_script()
             || is_main && (self.has_open_input || Maelstrom::is_spoken_by(member));
+        if let Some(test) = member.settings.test.as_ref().filter(|_| is_main && self.is_test()) {
+            command.arguments.extend_from_slice(&test.arguments);
+            command
+                .environment
+                .extend(test.environment.iter().filter(|(name, _)| !self.env.contains_key(name)).cloned());
+            command.has_input = false;
+            if member.address.client().is_some() {
+                PROJECT.clone_into(&mut command.folder);
+            }
+        }
         command
     }
 }

@@ -24,7 +24,7 @@ use super::event::{Event, Message, Timer};
 use super::journal::Entry;
 use super::member::Member;
 use super::shell::ShellSession;
-use super::{assertions, files_read, prepared, triggers};
+use super::{assertions, files_read, prepared, told, triggers};
 use crate::system::output::evidence::{Evidence, Log};
 use crate::system::output::text::printable;
 use crate::system::settings::command_line::CommandLine;
@@ -371,6 +371,7 @@ impl HostDriver {
                 cx.commons().noticed.push(Noticed::Preempted(place, span));
                 cx.emit(Event::Preempted(printable(text.as_bytes())));
             }
+            Notice::Asked(_, words) if launch.is_test() && told::take(&words, member, cx) => {}
             Notice::Asked(number, words) => out.push(ProcessEvent::Asked(number, words)),
             Notice::Withdrawn(number) => out.push(ProcessEvent::Withdrawn(number)),
             Notice::Listening(_) => out.push(ProcessEvent::Listening),

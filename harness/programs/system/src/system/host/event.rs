@@ -138,6 +138,15 @@ pub(crate) enum Event {
     Error(String),
     /// The script has returned, or has failed.
     ScriptEnded(Option<Failure>),
+    /// A closure of a test in Rust has emitted an event, whose type has the name `kind`.
+    Emitted {
+        host: String,
+        kind: String,
+        json: String,
+        text: String,
+    },
+    /// Such a closure, or a task or thread of it, has panicked.
+    Panicked(Failure),
 }
 
 /// Code of the user has failed.
@@ -255,6 +264,8 @@ impl fmt::Debug for Event {
             Event::Preempted(text) => write!(f, "{PREEMPTED}{text}"),
             Event::Warning(text) => f.write_str(text),
             Event::Error(error) => write!(f, "cannot continue: {error}"),
+            Event::Emitted { text, .. } => f.write_str(text),
+            Event::Panicked(Failure { message, .. }) => write!(f, "panics: {message}"),
             Event::ScriptEnded(None) => f.write_str("returns"),
             Event::ScriptEnded(Some(Failure { place: Some(place), .. })) => write!(f, "fails at {place}"),
             Event::ScriptEnded(Some(_)) => f.write_str("fails"),

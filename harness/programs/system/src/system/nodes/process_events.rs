@@ -1,5 +1,6 @@
 //! What the lines, exits and syncs of its programs mean to a node.
 
+use stormglass_core::system::Role;
 use stormglass_core::time::Duration;
 use stormglass_linux::{Exit, Stream};
 
@@ -10,7 +11,7 @@ use crate::system::host::context::Cx;
 use crate::system::host::driver::ProcessEvent;
 use crate::system::host::event::Event;
 use crate::system::host::triggers;
-use crate::system::output::text::printable;
+use crate::system::output::text::{interned, printable};
 
 impl ProgramNode {
     pub(super) fn handle(&mut self, events: Vec<ProcessEvent>, cx: &mut Cx<'_>) {
@@ -30,6 +31,15 @@ impl ProgramNode {
                     self.read(printable(line.as_bytes()), cx);
                 }
                 (ProcessEvent::Line(_, _, line) | ProcessEvent::Logged(line), _) => self.read(line, cx),
+                (ProcessEvent::Asked(_, words), Stage::Running(_)) => {
+                    if let [verb, role] = &words[..]
+                        && verb == "set-role"
+                        && *role != self.service.incarnation.role.0
+                    {
+                        self.service.incarnation.role = Role(interned(role));
+                        cx.emit(Event::Role(self.service.incarnation.role.0));
+                    }
+                }
                 (ProcessEvent::DiskFailed, _) => self.service.incarnation.note_disk_error(cx),
                 (ProcessEvent::Crashed(what, exit), _) => {
                     self.service.incarnation.note_crash(cx.elapsed());

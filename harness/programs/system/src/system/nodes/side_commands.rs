@@ -11,8 +11,8 @@ use crate::system::host::cluster_state::ClusterState;
 use crate::system::host::context::Cx;
 use crate::system::host::event::Event;
 use crate::system::host::{command_starts, triggers};
+use crate::system::output::text::interned;
 use crate::system::settings::command_line::CommandLine;
-use crate::system::settings::group::interned;
 use crate::system::workloads::commands;
 use crate::system::workloads::kind::WorkloadKind;
 

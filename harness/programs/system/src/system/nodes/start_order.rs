@@ -14,6 +14,8 @@ use crate::system::workloads::kind::WorkloadKind;
 
 /// A container that has never listened on a port is ready when it has run for this long.
 const SILENT: Duration = Duration::from_secs(5);
+/// The same for a closure of a test.
+const SILENT_CLOSURE: Duration = Duration::from_millis(500);
 
 impl ProgramNode {
     pub(super) fn id(&self) -> NodeId {
@@ -88,7 +90,7 @@ impl ProgramNode {
         self.probes = Probes::default();
         self.await_probe(cx);
         if !self.has_ready_pattern() && !ClusterState::of(cx).reached(self.id()).has_listened {
-            cx.set_timer(Timer::Silent, SILENT);
+            cx.set_timer(Timer::Silent, if self.launch().is_test() { SILENT_CLOSURE } else { SILENT });
         }
         ClusterState::note(&self.member, cx, |reached| reached.has_started = true);
         let own = self.member.address;
@@ -99,6 +101,7 @@ impl ProgramNode {
     /// Its program has run for a while without listening on a port.
     pub(super) fn on_silence(&mut self, cx: &mut Cx<'_>) {
         if !self.service.incarnation.is_ready
+            && !self.launch().is_test()
             && self.member.settings.promises.workload != WorkloadKind::Commands
         {
             let name = self.group().name;

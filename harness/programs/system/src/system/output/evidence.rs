@@ -80,6 +80,10 @@ impl Evidence {
         functions.find(|name| !name.starts_with("libc.so") && !name.starts_with("0x"))
     }
 
+    pub(crate) fn last_line(&self) -> Option<&str> {
+        self.lines.iter().map(String::as_str).rfind(|line| !line.trim().is_empty())
+    }
+
     pub(crate) fn quoted(&self) -> Vec<String> {
         let heading = if self.lines.is_empty() { "it has logged nothing" } else { "the end of its log:" };
         let lines = self.lines.iter().map(|line| format!("  {line}"));

@@ -1,5 +1,8 @@
 //! Makes the bytes of programs safe to show.
 
+use std::collections::BTreeSet;
+use std::sync::{Mutex, PoisonError};
+
 /// Reasons quote at most this many characters.
 const EXCERPT: usize = 160;
 
@@ -31,6 +34,15 @@ pub(crate) fn excerpt(bytes: impl AsRef<[u8]>) -> String {
         }
     }
     line
+}
+
+/// Roles and conditions have static names. Each one is leaked only once, however often the settings are read.
+pub(crate) fn interned(name: &str) -> &'static str {
+    static NAMES: Mutex<BTreeSet<&'static str>> = Mutex::new(BTreeSet::new());
+    let mut names = NAMES.lock().unwrap_or_else(PoisonError::into_inner);
+    let known = names.get(name).copied().unwrap_or_else(|| name.to_owned().leak());
+    names.insert(known);
+    known
 }
 
 #[cfg(test)]

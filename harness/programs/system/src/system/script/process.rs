@@ -10,6 +10,7 @@ use crate::system::host::context::Cx;
 use crate::system::host::driver::{HostDriver, ProcessEvent};
 use crate::system::host::event::{Event, Failure};
 use crate::system::host::member::Member;
+use crate::system::output::text::excerpt;
 
 /// After a wait, the script computes for this long before any other host takes a step. So its next fault meets what it has seen.
 const REACTION: Duration = Duration::from_millis(1);
@@ -52,7 +53,11 @@ impl ScriptProcess {
         let mut start = None;
         for order in self.orders.drain(..) {
             match order {
-                Order::Start(test) => start = Some(test),
+                Order::Start(test) => {
+                    // A file that it has not found explains its failure only if it complains of that.
+                    self.host.note_healthy_start(member, cx);
+                    start = Some(test);
+                }
                 Order::Answer { question, text, ends_wait } => {
                     self.host.answer(question, &text);
                     self.host.head_start = if ends_wait { REACTION } else { self.host.head_start };
@@ -83,7 +88,12 @@ impl ScriptProcess {
                 ProcessEvent::Asked(number, words) => self.requests.push(Request::Step(number, words)),
                 ProcessEvent::Withdrawn(number) => self.requests.push(Request::Withdrawn(number)),
                 ProcessEvent::Exited(job, exit) if Some(job) == self.job => {
-                    let (message, evidence) = (format!("the script {exit}"), self.host.evidence().quoted());
+                    let evidence = self.host.evidence();
+                    let last = evidence
+                        .last_line()
+                        .map(|line| format!(" after `{}`", excerpt(line)))
+                        .unwrap_or_default();
+                    let (message, evidence) = (format!("the script {exit}{last}"), evidence.quoted());
                     let failure =
                         (exit != Exit::Status(0)).then_some(Failure { message, place: None, evidence });
                     self.requests.push(Request::Exited(failure));

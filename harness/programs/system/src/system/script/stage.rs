@@ -14,8 +14,7 @@ use crate::system::host::context::HostSystem;
 use crate::system::host::event::Failure;
 use crate::system::host::member::Member;
 use crate::system::nodes::ProgramNode;
-use crate::system::output::text::excerpt;
-use crate::system::settings::group::interned;
+use crate::system::output::text::{excerpt, interned};
 
 #[derive(Clone)]
 pub(crate) struct Stage {
@@ -228,7 +227,7 @@ impl Stage {
 
     fn check_role(&self, role: &str, system: &impl System) -> Result<(), String> {
         let known = Vec::from_iter(system.configured_roles().iter().map(|it| it.0));
-        match known.contains(&role) {
+        match known.contains(&role) || self.member.settings.test.is_some() {
             true => Ok(()),
             false => Err(format!(
                 "no node can have the role `{}`; there are `{}`",

@@ -1,8 +1,7 @@
 //! The settings of a group of nodes, checked and ready for use.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeMap;
 use std::net::Ipv4Addr;
-use std::sync::{Mutex, PoisonError};
 
 use stormglass_core::system::Role;
 use stormglass_core::time::Duration;
@@ -16,6 +15,7 @@ use super::given_files::{absolute, is_on_disk};
 use super::launch::Launch;
 use super::template::{List, Scope, Template};
 use super::written::Written;
+use crate::system::output::text::interned;
 
 /// The name of the version that has the settings of the group itself.
 pub(crate) const DEFAULT_VERSION: &str = "default";
@@ -240,15 +240,6 @@ pub(crate) fn has_assertions(group: &Program) -> bool {
 fn reserved(path: String) -> Problem {
     Problem::new(path, "`stopped` is the role of a node whose program no longer starts")
         .help("choose another name")
-}
-
-/// Roles and conditions have static names. Each one is leaked only once, however often the settings are read.
-pub(crate) fn interned(name: &str) -> &'static str {
-    static NAMES: Mutex<BTreeSet<&'static str>> = Mutex::new(BTreeSet::new());
-    let mut names = NAMES.lock().unwrap_or_else(PoisonError::into_inner);
-    let known = names.get(name).copied().unwrap_or_else(|| name.to_owned().leak());
-    names.insert(known);
-    known
 }
 
 impl Change {

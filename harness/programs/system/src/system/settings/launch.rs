@@ -13,6 +13,7 @@ use super::container::{Container, HealthCheck};
 use super::given_files::{Content, GivenFile, HOME, absolute, is_on_disk, wrong_path};
 use super::sdk;
 use super::template::{Scope, Template};
+use super::test::TEST_PROGRAM;
 use super::written::Written;
 use crate::system::software::accounts::Accounts;
 use crate::system::software::lookup::{Mounts, RealFiles, is_executable};
@@ -177,6 +178,11 @@ impl Launch {
             .unwrap_or_else(|| self.mounts.real(path))
     }
 
+    /// Whether it runs a closure of a test in Rust.
+    pub(crate) fn is_test(&self) -> bool {
+        self.command.path == TEST_PROGRAM
+    }
+
     /// Whether this log line explains the next exit.
     pub(crate) fn announces_exit(&self, line: &str) -> bool {
         self.exit_lines.iter().any(|pattern| pattern.matches(line))
@@ -219,6 +225,13 @@ impl Launch {
         };
         let given = self.files.iter().find(|file| absolute(&name).is_some_and(|path| path == file.path));
         let found = match given {
+            _ if name == TEST_PROGRAM => {
+                let executable =
+                    std::env::current_exe().map(|real| self.mounts.shown.push((name.clone(), real)));
+                executable
+                    .map(|()| name.clone())
+                    .map_err(|error| format!("the executable of the test cannot be found: {error}"))
+            }
             // The model finds it, also in volumes.
             _ if self.container.image.is_some() || self.container.real(&name).is_some() => Ok(name.clone()),
             Some(file) if file.permissions & 0o100 != 0 => Ok(file.path.clone()),

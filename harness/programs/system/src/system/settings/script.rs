@@ -25,6 +25,7 @@ pub(super) fn launch(settings: &Script, scope: &Scope<'_>) -> Result<Launch, Pro
         group: None,
     };
     let mut launch = Launch::new(&written, scope, "params.script")?;
+    launch.has_assertions = !launch.is_test();
     if image.is_none() {
         PROJECT.clone_into(&mut launch.container.folder);
     }

@@ -19,6 +19,7 @@ use super::layout::Layout;
 use super::maelstrom::Maelstrom;
 use super::promises::Promises;
 use super::template::Scope;
+use super::test::TestCode;
 use super::{checker, roles, script};
 
 /// Groups of nodes that run programs, and their clients.
@@ -27,6 +28,7 @@ pub(crate) struct SystemSettings {
     pub(crate) groups: Vec<Group>,
     pub(crate) client: Option<ClientSettings>,
     pub(crate) script: Option<Launch>,
+    pub(crate) test: Option<Arc<TestCode>>,
     pub(crate) maelstrom: Option<Maelstrom>,
     pub(crate) changes: Vec<Change>,
     pub(crate) promises: Promises,
@@ -46,6 +48,7 @@ impl SystemSettings {
     /// Reads the settings, and finds the programs and files that they name.
     pub(crate) fn read(params: &toml::Table) -> Result<SystemSettings, Problem> {
         let settings = Settings::read(params)?;
+        let test = settings.test.as_deref().map(TestCode::named).transpose()?;
         let scope = Scope::new(&settings.program);
         let change =
             |(index, change)| Change::new(change, &settings.program, &format!("params.change[{index}]"));
@@ -67,6 +70,7 @@ impl SystemSettings {
             script: settings.script.as_ref().map(|it| script::launch(it, &scope)).transpose()?,
             set_up: settings.set_up.clone(),
             roles: roles::bounds(&settings, &groups)?.into(),
+            test,
             groups,
             changes,
             promises: Promises::new(&settings)?,

@@ -3,6 +3,7 @@
 mod commands;
 mod logs;
 mod queues;
+pub(crate) mod of_test;
 
 use std::collections::BTreeMap;
 
@@ -19,6 +20,7 @@ use stormglass_plan::workload::{OperationSlot, Operations, Schedule, Workload};
 use super::commands::{FOUND, Kind};
 use super::kind::WorkloadKind;
 use super::operation::Operation;
+use crate::system::output::text::interned;
 
 /// The entry of a custom workload that says that the system is only eventually consistent.
 pub(crate) const EVENTUAL: &str = "eventual";
@@ -37,6 +39,9 @@ impl Operations for Operation {
         let mut custom = match workload {
             Workload::Lock(_) => return schedule.embed::<LockOp>("workload", workload, Operation::from),
             Workload::Bank(_) => return schedule.embed::<BankOp>("workload", workload, Operation::Bank),
+            Workload::Custom(table) if table.contains_key(of_test::TYPE) => {
+                return of_test::draw(table, schedule);
+            }
             Workload::Custom(table) => table.clone(),
             _ => return schedule.embed::<KvOp>("workload", workload, Operation::from),
         };
@@ -100,10 +105,14 @@ impl Operations for Operation {
             Operation::Commit => "commit",
             Operation::Resume { .. } => "committed",
             Operation::Command { name, .. } => Kind::of(name).map_or("command", Kind::name),
+            Operation::Test { kind, .. } => interned(kind),
         }
     }
 
     fn key(&self) -> Option<u64> {
+        if let Operation::Test { key, .. } = self {
+            return *key;
+        }
         self.as_kv().map(|op| op.key()).or_else(|| self.as_lock().map(|op| op.lock()))
     }
 

@@ -83,6 +83,14 @@ pub(crate) enum Operation {
         on: String,
         replica: u32,
     },
+    /// An operation of a test in Rust. Only the test knows its type, so this has all that others need of it.
+    Test {
+        json: String,
+        text: String,
+        kind: String,
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        key: Option<u64>,
+    },
 }
 
 /// What a successful operation has returned.
@@ -104,6 +112,11 @@ pub(crate) enum Returned {
     Messages(Vec<u64>, Vec<(u64, u64, u64)>),
     /// Keys with their offsets.
     Offsets(Vec<(u64, u64)>),
+    /// A result of a test in Rust.
+    Test {
+        json: String,
+        text: String,
+    },
 }
 
 /// A result, and the node that has served the operation, if the client names it.
@@ -140,6 +153,7 @@ impl Operation {
             | Operation::Commit
             | Operation::Resume { .. } => WorkloadKind::Log,
             Operation::Command { .. } => WorkloadKind::Commands,
+            Operation::Test { .. } => WorkloadKind::Test,
         }
     }
 
@@ -213,6 +227,7 @@ impl fmt::Display for Operation {
             Operation::Rewind { .. } => f.write_str("poll, and rewind"),
             Operation::Commit => f.write_str("commit"),
             Operation::Resume { .. } => f.write_str("resume"),
+            Operation::Test { ref text, .. } => f.write_str(text),
             Operation::Command { ref name, ref on, .. } if on.is_empty() => {
                 write!(f, "{} the test", name.escape_debug())
             }
@@ -259,6 +274,7 @@ impl fmt::Display for Answer {
                 "→ {}",
                 Vec::from_iter(offsets.iter().map(|(key, offset)| format!("{key}:{offset}"))).join(", ")
             ),
+            Returned::Test { text, .. } => text.clone(),
             Returned::Sum(sum) => format!("→ {sum}"),
             Returned::Text(text) => format!("→ {}", text.escape_debug().to_string().replace("\\\"", "\"")),
         };

@@ -16,6 +16,8 @@ const LINE_MAX: usize = 16 << 10;
 const ANSWER_MAX: usize = 16 << 20;
 /// Each line is an event. So that short lines cannot exhaust the memory, each counts as this many bytes of the limit on output.
 const LINE_COST: u64 = 64;
+/// What the harness of tests in Rust prints before a test.
+const OF_LIBTEST: [&[u8]; 2] = [b"\n", b"running 1 test\n"];
 
 impl HostDriver {
     pub(super) fn add_output(
@@ -43,7 +45,9 @@ impl HostDriver {
         let line = self.unfinished.entry(writer).or_default();
         for piece in bytes.split_inclusive(|&byte| byte == b'\n').flat_map(|piece| piece.chunks(LINE_MAX)) {
             line.extend_from_slice(piece);
-            if line.ends_with(b"\n") || line.len() >= longest {
+            if is_out && launch.is_test() && OF_LIBTEST.contains(&&line[..]) {
+                line.clear();
+            } else if line.ends_with(b"\n") || line.len() >= longest {
                 let text =
                     if is_message { String::from_utf8_lossy(line).into_owned() } else { printable(line) };
                 out.push(match writer {

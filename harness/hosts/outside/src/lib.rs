@@ -1,0 +1,1 @@
+//! The tests use published crates, so this one is empty.

@@ -1,0 +1,76 @@
+//! Runs one closure of a test, in a process of the simulation.
+
+use std::{env, panic, process};
+
+use stormglass_core::history::Outcome;
+use stormglass_sim::sim::Value;
+
+use super::error::{Error, Result, place};
+use super::platform::{ask, ask_now, tell};
+use super::test::{Body, CLOSURE, Closures, Node};
+
+/// Runs the closure that the environment names.
+#[expect(clippy::print_stderr, reason = "this is the log of the host")]
+pub(super) fn run(closures: Closures) -> ! {
+    let name = env::var(CLOSURE).unwrap_or_default();
+    let is_script = name == "script";
+    let Some(body) = find(closures, &name) else {
+        eprintln!(
+            "the test has no {name} inside the simulation, so its code before `run` does not do the same there"
+        );
+        process::exit(2)
+    };
+    panic::set_hook(Box::new(move |panic| {
+        let (message, place) =
+            (panic.payload_as_str().unwrap_or("a panic"), panic.location().map(place).unwrap_or_default());
+        // The run ends there, so no answer comes.
+        match is_script {
+            true => ask_now(&["--at", &place, "fail", message]),
+            false => ask_now(&["panic", &place, message]),
+        };
+    }));
+    let runtime =
+        tokio::runtime::Builder::new_current_thread().enable_all().build().expect("a runtime can start");
+    tokio::task::LocalSet::new().block_on(&runtime, async {
+        match body().await {
+            Ok(()) if is_script => process::exit(0),
+            Err(Error { text, place }) if is_script => drop(ask_now(&["--at", &place, "fail", &format!("the script returns {text}")])),
+            Ok(()) => {
+                tell(&["warn", &format!("the closure of the {name} returned, so only its tasks still run; if that is meant, end it with `std::future::pending().await`")]);
+                std::future::pending::<()>().await;
+            }
+            Err(error) => eprintln!("Error: {error:?}"),
+        }
+        process::exit(1)
+    })
+}
+
+fn find(closures: Closures, name: &str) -> Option<Body> {
+    match name.split_once(' ') {
+        Some(("host", name)) => match closures.nodes.into_iter().find(|(own, _)| own == name)? {
+            (_, Node::Closure(body)) => Some(body),
+            (_, Node::Program(_)) => None,
+        },
+        Some((_, index)) => {
+            let (index, mut before) = (index.parse::<usize>().ok()?, 0);
+            let is_own = |(count, _): &(usize, Body)| {
+                before += count;
+                index < before
+            };
+            closures.clients.into_iter().find(is_own).map(|(_, body)| body)
+        }
+        None => closures.script,
+    }
+}
+
+/// Executes the operations of a client, one at a time.
+pub(super) async fn serve<O: Value, R: Value>(mut execute: impl AsyncFnMut(O) -> Outcome<R>) -> Result {
+    let mut next = ask(&["begin"]).await;
+    loop {
+        next = match execute(serde_json::from_str(&next)?).await {
+            Outcome::Ok(result) => ask(&["ok", &serde_json::to_string(&result)?, &result.to_string()]).await,
+            Outcome::Fail(why) => ask(&["fail", &why.to_string()]).await,
+            Outcome::Info(why) => ask(&["info", &why.to_string()]).await,
+        };
+    }
+}

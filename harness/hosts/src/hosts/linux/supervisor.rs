@@ -1,0 +1,159 @@
+//! Turns a test into a scenario of programs, and runs that.
+
+use std::sync::Arc;
+use std::sync::atomic::{AtomicBool, Ordering};
+use std::{env, io, thread};
+
+use stormglass_console::test_sweep::warn_about;
+use stormglass_plan::scenario::Scenario;
+use stormglass_plan::workload::Workload;
+use stormglass_programs::Requirement;
+use stormglass_programs::internal::{EventCheck, TEST_PROGRAM, TestCode, subject_of_test};
+use stormglass_sim::{Registry, testing};
+use toml::{Table, Value};
+
+use crate::hosts::test::{CLOSURE, Checks, Closures, EARLIER_RUNS, Node};
+
+/// Hosts do not inherit the variables that begin with these words, in any case. They belong to the harness, or lead out of the simulation.
+const NOT_INHERITED: [&str; 14] = [
+    "STORMGLASS_",
+    "NEXTEST",
+    "__NEXTEST",
+    "RUST_TEST_",
+    "RUST_BACKTRACE",
+    "RUST_LIB_BACKTRACE",
+    "LD_PRELOAD",
+    "HTTP_PROXY",
+    "HTTPS_PROXY",
+    "ALL_PROXY",
+    "TMPDIR",
+    "PWD",
+    "OLDPWD",
+    "HOSTNAME",
+];
+
+/// `wrap` converts the workload of the scenario.
+#[track_caller]
+pub(in crate::hosts) fn supervise(
+    closures: &Closures,
+    checks: Checks,
+    mut scenario: Scenario,
+    earlier_runs: u32,
+    wrap: fn(&Workload) -> Workload,
+) {
+    for Requirement { name, missing, .. } in stormglass_programs::requirements() {
+        if let Some((error, remedy)) = missing {
+            panic!("this test was NOT RUN: it needs {name}, but {error}; {remedy}");
+        }
+    }
+    add_missing(&mut scenario.params, settings(closures));
+    scenario.workload = scenario.workload.as_ref().map(wrap);
+    if let Err(error) = stormglass_programs::unpack(&packages(&scenario.params), &mut io::sink()) {
+        panic!("this test was NOT RUN: {error}");
+    }
+    if checks.monitors.is_empty() && closures.clients.is_empty() && closures.script.is_none() {
+        warn_about(
+            &scenario,
+            &["without a client, a script or a monitor, a host that never reaches its assertions passes"
+                .to_owned()],
+        );
+    }
+
+    let (mut code, mut calls) = (TestCode { judges: checks.judges, ..start_again(earlier_runs) }, Vec::new());
+    for mut monitor in checks.monitors {
+        let (name, kind, was_called) = (monitor.name, monitor.kind, Arc::new(AtomicBool::new(false)));
+        calls.push((name, kind, was_called.clone()));
+        let assertion = Box::new(move |host: &str, json: &str| {
+            was_called.store(true, Ordering::Relaxed);
+            let whole = &mut monitor;
+            (whole.assertion)(host, json);
+        });
+        code.monitors.push(EventCheck { name, kind, assertion });
+    }
+    testing::check(&Registry::new().with(subject_of_test(&scenario.name, code)), &scenario);
+
+    let is_debugging = ["STORMGLASS_ARGS", "STORMGLASS_SEED"].iter().any(|name| env::var_os(name).is_some());
+    for (name, kind, was_called) in calls.into_iter().filter(|_| !is_debugging && scenario.expect.is_ok()) {
+        assert!(
+            was_called.load(Ordering::Relaxed),
+            "the monitor `{name}` checked nothing: no run emitted an event of the type `{kind}`"
+        );
+    }
+}
+
+/// The arguments and variables with which this executable comes to the same simulation again.
+#[track_caller]
+fn start_again(earlier_runs: u32) -> TestCode {
+    let arguments = match thread::current().name() {
+        // A program with its own `main` has no harness.
+        Some("main") => env::args().skip(1).collect(),
+        Some(test) => [test, "--exact", "--include-ignored", "--nocapture", "--quiet", "--test-threads=1"]
+            .map(str::to_owned)
+            .into(),
+        None => panic!("call `run` on the thread of the test, whose name tells how to start the hosts"),
+    };
+    let inherited = env::vars_os()
+        .filter_map(|(name, value)| Some((name.into_string().ok()?, value.into_string().ok()?)));
+    let mut environment = Vec::from_iter(
+        inherited.filter(|(name, _)| !NOT_INHERITED.iter().any(|it| name.to_uppercase().starts_with(it))),
+    );
+    environment.push((EARLIER_RUNS.to_owned(), earlier_runs.to_string()));
+    environment.sort();
+    TestCode { arguments, environment, ..TestCode::default() }
+}
+
+/// The tables of the system `programs`.
+fn settings(closures: &Closures) -> Table {
+    let running = |closure: String| {
+        let variables = Table::from_iter([(CLOSURE.to_owned(), closure.into())]);
+        Table::from_iter([
+            ("command".to_owned(), vec![TEST_PROGRAM].into()),
+            ("env".to_owned(), variables.into()),
+        ])
+    };
+    let (mut groups, mut nodes) = (Table::new(), (1..).map(|number| format!("n{number}")));
+    for (name, node) in &closures.nodes {
+        let mut group = match node {
+            Node::Program(keys) => keys.clone(),
+            Node::Closure(_) => running(format!("host {name}")),
+        };
+        // A plan keeps its meaning if the test gets further hosts.
+        let count = node.count();
+        group.insert("nodes".to_owned(), Vec::from_iter(nodes.by_ref().take(count)).into());
+        let hostname = |number| if count == 1 { name.clone() } else { format!("{name}-{number}") };
+        group.entry("hostnames").or_insert(Vec::from_iter((1..=count).map(hostname)).into());
+        if let Node::Closure(_) = node {
+            group.insert("coverage".to_owned(), false.into());
+        }
+        groups.insert(name.clone(), group.into());
+    }
+    let mut all = Table::from_iter([("program".to_owned(), groups.into())]);
+    if !closures.clients.is_empty() {
+        let mut client = running("client {index}".to_owned());
+        // A closure has its own timeouts. The check `recovers` notices one that never returns.
+        client.insert("timeout".to_owned(), "8760h".into());
+        all.insert("client".to_owned(), client.into());
+    }
+    all.extend(closures.script.as_ref().map(|_| ("script".to_owned(), running("script".to_owned()).into())));
+    all
+}
+
+/// The settings that the test has changed itself stay.
+fn add_missing(own: &mut Table, usual: Table) {
+    for (key, value) in usual {
+        match (own.get_mut(&key), value) {
+            (Some(Value::Table(own)), Value::Table(usual)) => add_missing(own, usual),
+            (Some(_), _) => {}
+            (None, value) => _ = own.insert(key, value),
+        }
+    }
+}
+
+fn packages(params: &Table) -> Vec<String> {
+    let groups = params.get("program").and_then(Value::as_table).into_iter().flat_map(Table::values);
+    groups
+        .filter_map(|group| group.get("packages")?.as_array())
+        .flatten()
+        .filter_map(|it| it.as_str().map(str::to_owned))
+        .collect()
+}

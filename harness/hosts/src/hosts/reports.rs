@@ -1,0 +1,30 @@
+//! What the code of a host can tell its test.
+
+use std::any::type_name;
+use std::fmt::Debug;
+
+use serde::Serialize;
+use stormglass_core::system::Role;
+
+use super::platform::tell;
+use super::test::is_inside;
+
+/// Reports an event to [monitors](super::Hosts::monitor), to the [script](super::Script::event) and to the story. Outside of a simulation, it does nothing.
+///
+/// # Panics
+/// If the event cannot be written as JSON.
+#[track_caller]
+#[expect(clippy::needless_pass_by_value, reason = "a reference would be another type of event")]
+pub fn emit<E: Serialize + Debug + 'static>(event: E) {
+    if is_inside() {
+        let json = serde_json::to_string(&event).expect("an event must have a form in JSON");
+        tell(&["emit", type_name::<E>(), &json, &format!("{event:?}")]);
+    }
+}
+
+/// Gives this host a role until it stops. Storms aim at roles, and a [script](super::Script::role) can wait for them. Outside of a simulation, it does nothing.
+pub fn set_role(role: Role) {
+    if is_inside() {
+        tell(&["set-role", role.0]);
+    }
+}

@@ -1,0 +1,35 @@
+//! Takes the place of the simulation on platforms that cannot run it.
+
+use std::env::consts::{ARCH, OS};
+
+use stormglass_plan::scenario::Scenario;
+use stormglass_plan::workload::{Operations, Workload};
+
+use super::test::{Checks, Closures};
+
+#[track_caller]
+pub(super) fn supervise(_: &Closures, _: Checks, _: Scenario, _: u32, _: fn(&Workload) -> Workload) {
+    unsupported()
+}
+
+pub(super) fn workload_for<O: Operations>(_: &Workload) -> Workload {
+    unsupported()
+}
+
+pub(super) fn tell(_: &[&str]) {}
+
+pub(super) fn ask_now(_: &[&str]) -> String {
+    unsupported()
+}
+
+pub(super) fn ask(_: &[&str]) -> impl Future<Output = String> + use<> {
+    async { unsupported() }
+}
+
+#[track_caller]
+fn unsupported() -> ! {
+    panic!(
+        "this test was NOT RUN: `Hosts` needs Linux on x86-64, and this is {OS} on {ARCH}; run it in a virtual machine, or mark it with \
+         #[cfg_attr(not(all(target_os = \"linux\", target_arch = \"x86_64\")), ignore)]"
+    )
+}

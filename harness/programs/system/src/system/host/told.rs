@@ -1,0 +1,40 @@
+//! What the closures of a test in Rust tell the simulation, on any of its hosts.
+
+use stormglass_plan::internal::script::CHECK as SCRIPT;
+
+use super::cluster_state::ClusterState;
+use super::context::Cx;
+use super::event::{Event, Failure};
+use super::journal::Entry;
+use super::member::Member;
+use crate::system::output::text::printable;
+
+/// A story shows this many characters of an event.
+const SHOWN: usize = 400;
+
+/// Returns whether these words are such a report. It needs no answer.
+pub(super) fn take(words: &[String], member: &Member, cx: &mut Cx<'_>) -> bool {
+    match words {
+        [verb, kind, json, text] if verb == "emit" => {
+            let (kind, json) = (kind.clone(), json.clone());
+            let text = printable(
+                text.char_indices()
+                    .nth(SHOWN)
+                    .map_or_else(|| text.clone(), |(end, _)| format!("{}…", &text[..end]))
+                    .as_bytes(),
+            );
+            if member.settings.script.is_some() {
+                let entry = Entry::Event { kind: kind.clone(), json: json.clone(), text: text.clone() };
+                ClusterState::of(cx).journal.add(member.address, entry);
+            }
+            let host = if member.runs_script() { SCRIPT.to_owned() } else { member.hostname(member.address) };
+            cx.emit(Event::Emitted { host, kind, json, text });
+        }
+        [verb, place, message] if verb == "panic" => {
+            cx.emit(Event::Panicked(Failure::new(message, Some(place))))
+        }
+        [verb, text] if verb == "warn" => cx.emit(Event::Warning(printable(text.as_bytes()))),
+        _ => return false,
+    }
+    true
+}
