@@ -59,4 +59,6 @@ pub struct SetUp {
     pub skips_commands: bool,
     /// The names of the test commands that do run.
     pub commands: Vec<String>,
+    /// Whether the closures of a test have taken no role without faults, so that storms need not aim at a leader.
+    pub lacks_roles: bool,
 }

@@ -86,7 +86,7 @@ const POSTGRES: &str = r#"
     user = "postgres"
     env.PATH = "/usr/lib/postgresql/15/bin:/usr/bin"
     prepare = [["initdb", "-D", "/data/db", "-A", "trust"], ["sh", "-c", "echo host all all all trust >>/data/db/pg_hba.conf"]]
-    command = ["postgres", "-D", "/data/db", "-h", "*", "-k", "/tmp"]
+    command = ["postgres", "-D", "/data/db", "-h", "*", "-k", ""]
     ready = "ready to accept connections"
 "#;
 

@@ -1,5 +1,6 @@
 //! Runs one closure of a test, in a process of the simulation.
 
+use std::panic::AssertUnwindSafe;
 use std::{env, panic, process};
 
 use stormglass_core::history::Outcome;
@@ -7,7 +8,7 @@ use stormglass_sim::sim::Value;
 
 use super::error::{Error, Result, place};
 use super::platform::{ask, ask_now, tell};
-use super::test::{Body, CLOSURE, Closures, Node};
+use super::test::{Body, CLOSURE, Closures, Node, PANICKED};
 
 /// Runs the closure that the environment names.
 #[expect(clippy::print_stderr, reason = "this is the log of the host")]
@@ -23,26 +24,35 @@ pub(super) fn run(closures: Closures) -> ! {
     panic::set_hook(Box::new(move |panic| {
         let (message, place) =
             (panic.payload_as_str().unwrap_or("a panic"), panic.location().map(place).unwrap_or_default());
-        // The run ends there, so no answer comes.
         match is_script {
-            true => ask_now(&["--at", &place, "fail", message]),
-            false => ask_now(&["panic", &place, message]),
-        };
+            // The script ends there, so no answer comes.
+            true => drop(ask_now(&["--at", &place, "fail", message])),
+            false => tell(&["panic", &place, message]),
+        }
     }));
     let runtime =
         tokio::runtime::Builder::new_current_thread().enable_all().build().expect("a runtime can start");
-    tokio::task::LocalSet::new().block_on(&runtime, async {
+    let whole = async {
         match body().await {
             Ok(()) if is_script => process::exit(0),
-            Err(Error { text, place }) if is_script => drop(ask_now(&["--at", &place, "fail", &format!("the script returns {text}")])),
+            Err(Error { text, place }) if is_script => {
+                drop(ask_now(&["--at", &place, "fail", &format!("the script returns {text}")]))
+            }
             Ok(()) => {
-                tell(&["warn", &format!("the closure of the {name} returned, so only its tasks still run; if that is meant, end it with `std::future::pending().await`")]);
+                tell(&[
+                    "warn",
+                    &format!(
+                        "the closure of the {name} returned, so only its tasks still run; if that is meant, end it with `std::future::pending().await`"
+                    ),
+                ]);
                 std::future::pending::<()>().await;
             }
             Err(error) => eprintln!("Error: {error:?}"),
         }
         process::exit(1)
-    })
+    };
+    _ = panic::catch_unwind(AssertUnwindSafe(|| tokio::task::LocalSet::new().block_on(&runtime, whole)));
+    process::exit(PANICKED.into())
 }
 
 fn find(closures: Closures, name: &str) -> Option<Body> {

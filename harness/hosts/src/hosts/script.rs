@@ -197,5 +197,6 @@ fn as_word(span: Duration) -> String {
 }
 
 fn to_toml(value: &impl Serialize) -> String {
-    toml::Table::try_from(value).expect("faults and points are tables in files").to_string()
+    let written = toml::Value::try_from(value).ok().and_then(|it| it.as_table().map(toml::Table::to_string));
+    written.expect("faults and points are tables in files")
 }

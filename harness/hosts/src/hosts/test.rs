@@ -12,6 +12,8 @@ use super::error::Result;
 pub(super) const CLOSURE: &str = "STORMGLASS_CLOSURE";
 /// This one counts the simulations of the test that come before that of the closure.
 pub(super) const EARLIER_RUNS: &str = "STORMGLASS_EARLIER_RUNS";
+/// A process exits with this status if its closure has panicked, after it has reported that.
+pub(super) const PANICKED: u8 = 86;
 
 pub(super) type Body = Box<dyn FnOnce() -> Pin<Box<dyn Future<Output = Result>>>>;
 

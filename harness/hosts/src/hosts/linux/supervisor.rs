@@ -12,7 +12,7 @@ use stormglass_programs::internal::{EventCheck, TEST_PROGRAM, TestCode, subject_
 use stormglass_sim::{Registry, testing};
 use toml::{Table, Value};
 
-use crate::hosts::test::{CLOSURE, Checks, Closures, EARLIER_RUNS, Node};
+use crate::hosts::test::{CLOSURE, Checks, Closures, EARLIER_RUNS, Node, PANICKED};
 
 /// Hosts do not inherit the variables that begin with these words, in any case. They belong to the harness, or lead out of the simulation.
 const NOT_INHERITED: [&str; 14] = [
@@ -111,11 +111,16 @@ fn settings(closures: &Closures) -> Table {
             ("env".to_owned(), variables.into()),
         ])
     };
+    let restarting = |closure: String| {
+        let (mut table, statuses) = (running(closure), ("statuses".to_owned(), vec![PANICKED].into()));
+        table.insert("may-exit".to_owned(), Table::from_iter([statuses]).into());
+        table
+    };
     let (mut groups, mut nodes) = (Table::new(), (1..).map(|number| format!("n{number}")));
     for (name, node) in &closures.nodes {
         let mut group = match node {
             Node::Program(keys) => keys.clone(),
-            Node::Closure(_) => running(format!("host {name}")),
+            Node::Closure(_) => restarting(format!("host {name}")),
         };
         // A plan keeps its meaning if the test gets further hosts.
         let count = node.count();
@@ -129,7 +134,7 @@ fn settings(closures: &Closures) -> Table {
     }
     let mut all = Table::from_iter([("program".to_owned(), groups.into())]);
     if !closures.clients.is_empty() {
-        let mut client = running("client {index}".to_owned());
+        let mut client = restarting("client {index}".to_owned());
         // A closure has its own timeouts. The check `recovers` notices one that never returns.
         client.insert("timeout".to_owned(), "8760h".into());
         all.insert("client".to_owned(), client.into());

@@ -25,6 +25,8 @@ pub(super) struct ClientClosure {
     question: Option<u64>,
     /// The operation that it has not got yet, in JSON.
     due: Option<String>,
+    /// Whether it has got an operation, and has not answered yet.
+    is_busy: bool,
 }
 
 impl ClientClosure {
@@ -35,6 +37,7 @@ impl ClientClosure {
         if self.question.is_some()
             && let Some(json) = self.due.take()
         {
+            self.is_busy = true;
             self.question.take().into_iter().for_each(|question| self.host.answer(question, &json));
         }
         let is_awaited = cx.commons().awaits_answer;
@@ -56,6 +59,13 @@ impl ClientClosure {
             match event {
                 ProcessEvent::Line(_, _, line) | ProcessEvent::Logged(line) => self.host.log(line, cx),
                 ProcessEvent::Asked(question, words) => self.take(question, &words, cx),
+                // The panic has been reported. The next operation starts the closure again.
+                ProcessEvent::Exited(job, exit)
+                    if Some(job) == self.job && launch.allows(exit) && self.is_busy =>
+                {
+                    (self.job, self.is_busy) = (None, false);
+                    complete(Outcome::Info("the client has panicked".into()), cx);
+                }
                 ProcessEvent::Exited(job, exit) if Some(job) == self.job => {
                     self.host.fail(format!("the client {exit}\n{}", self.host.evidence().text()), cx);
                 }
@@ -77,7 +87,7 @@ impl ClientClosure {
             ["info", why] => complete(Outcome::Info(reason(why)), cx),
             _ => return,
         }
-        self.question = Some(question);
+        (self.question, self.is_busy) = (Some(question), false);
         if self.due.is_some() {
             cx.set_timer(Timer::Wake, Duration::ZERO);
         }

@@ -161,7 +161,13 @@ impl System for Programs {
     fn configured_roles(&self) -> Vec<Role> {
         let mut roles: Vec<Role> =
             self.settings.groups.iter().flat_map(Group::all_roles).chain([Role::STOPPED]).collect();
-        roles.extend(self.settings.test.iter().flat_map(|_| [Role::LEADER, Role::FOLLOWER, Role::CANDIDATE]));
+        roles.extend(
+            self.settings
+                .test
+                .iter()
+                .filter(|_| !self.settings.set_up.lacks_roles)
+                .flat_map(|_| [Role::LEADER, Role::FOLLOWER, Role::CANDIDATE]),
+        );
         roles.sort_unstable();
         roles.dedup();
         roles

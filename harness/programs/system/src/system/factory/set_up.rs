@@ -37,20 +37,40 @@ const SECOND: Duration = Duration::from_secs(1);
 const CALM: Duration = Duration::from_secs(30);
 /// It fails when nothing has happened for this long before that, apart from the time that health checks may take.
 const PATIENCE: Duration = Duration::from_secs(90);
+/// The closures of a test have this long to take a role.
+const ELECTION: Duration = Duration::from_secs(10);
 const LONGEST: Duration = Duration::from_secs(3_600);
 /// The default of the last phase with test commands. Only the time that they use is simulated.
 const FOR_LAST_COMMAND: Duration = Duration::from_secs(300);
 const CLIENTS_FOR_COMMANDS: u32 = 5;
 
 /// The time of the set-up for each scenario that this process has seen. It depends on nothing else.
-static KNOWN: Mutex<BTreeMap<String, Result<Duration, Problem>>> = Mutex::new(BTreeMap::new());
+static KNOWN: Mutex<BTreeMap<String, Result<Start, Problem>>> = Mutex::new(BTreeMap::new());
+
+/// What a boot without faults has shown.
+#[derive(Clone, Copy)]
+struct Start {
+    /// The time that the nodes take to start.
+    span: Duration,
+    lacks_roles: bool,
+}
+
+impl Start {
+    fn until(end: Time) -> Start {
+        Start { span: end.since(Time::ZERO), lacks_roles: false }
+    }
+}
 
 pub(crate) fn complete(closed: &mut Scenario) -> Result<(), Problem> {
     let (programs, mut scenario) = (Programs::read(&closed.params)?, closed.open()?);
     let has_commands = add_commands(&programs, &mut scenario)?;
     let is_measured = is_measured(&programs, &scenario);
     if is_measured {
-        fit_phases(&programs, duration(&scenario)?, &mut scenario);
+        let start = measure(&scenario)?;
+        fit_phases(&programs, start.span, &mut scenario);
+        if start.lacks_roles {
+            set(&mut scenario.params, "lacks-roles", true.into());
+        }
     }
     if is_measured || has_commands {
         set(&mut scenario.params, "holds-faults", true.into());
@@ -71,7 +91,7 @@ pub(crate) fn fit_to_patterns(closed: &mut Scenario) -> Result<(), Problem> {
     if is_measured(&programs, &scenario)
         && modes.all(|mode| mode.fault.is_empty() && mode.change.is_empty())
         && programs.settings.groups.iter().any(|group| group.ready.is_some())
-        && let Ok(start) = duration(&scenario)
+        && let Ok(Start { span: start, .. }) = measure(&scenario)
         && start >= scenario.phases.warm_up
     {
         fit_phases(&programs, start, &mut scenario);
@@ -178,8 +198,7 @@ fn calm_plan(programs: &Programs, scenario: &OpenScenario) -> Result<Plan, Probl
     stormglass_plan::plan_for(programs, &calm.into(), Seed(0))
 }
 
-/// How long the nodes take to start.
-fn duration(scenario: &OpenScenario) -> Result<Duration, Problem> {
+fn measure(scenario: &OpenScenario) -> Result<Start, Problem> {
     let programs = Programs::read(&Scenario::from(scenario.clone()).params)?;
     let plan = calm_plan(&programs, scenario)?;
     let key = format!("{plan:?} {:?}", inputs::images(&programs.settings));
@@ -189,7 +208,7 @@ fn duration(scenario: &OpenScenario) -> Result<Duration, Problem> {
     found
 }
 
-fn boot(programs: &Programs, plan: Plan) -> Result<Duration, Problem> {
+fn boot(programs: &Programs, plan: Plan) -> Result<Start, Problem> {
     let checks = programs.settings.groups.iter().filter_map(|group| group.launch().health.as_ref());
     let patience = PATIENCE
         + checks
@@ -216,7 +235,7 @@ fn boot(programs: &Programs, plan: Plan) -> Result<Duration, Problem> {
                 ));
             }
             // The runs will report it.
-            Some(Verdict::Violated(_)) => return Ok(now.since(Time::ZERO)),
+            Some(Verdict::Violated(_)) => return Ok(Start::until(now)),
             _ => {}
         }
         let is_ready = |&id| {
@@ -226,7 +245,7 @@ fn boot(programs: &Programs, plan: Plan) -> Result<Duration, Problem> {
             && !has_commands
             && plan.cluster.nodes().iter().all(is_ready)
         {
-            return Ok(now.since(Time::ZERO));
+            return Ok(Start::until(now));
         }
         let state: &mut ClusterState = run.world_mut().commons().state();
         if std::mem::replace(&mut progress, state.progress) != progress {
@@ -234,8 +253,12 @@ fn boot(programs: &Programs, plan: Plan) -> Result<Duration, Problem> {
         }
         let may_go_on = programs.settings.groups.iter().any(|it| it.restart.is_some())
             || state.assertions.has_sdk && !state.is_signalled;
-        if state.is_set_up && (has_commands || !may_go_on || now.since(last) >= CALM) {
-            return Ok(last.since(Time::ZERO));
+        let lacks_roles = programs.settings.test.is_some() && !state.has_roles;
+        if state.is_set_up
+            && (has_commands || !may_go_on || now.since(last) >= CALM)
+            && (!lacks_roles || now.since(last) >= ELECTION)
+        {
+            return Ok(Start { lacks_roles, ..Start::until(last) });
         }
     }
     let is_signalled = run.world_mut().commons().state::<ClusterState>().is_signalled;

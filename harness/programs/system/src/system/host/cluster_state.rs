@@ -31,6 +31,8 @@ pub(crate) struct ClusterState {
     /// Whether a program has said that the set-up is complete.
     pub(crate) is_signalled: bool,
     pub(crate) is_set_up: bool,
+    /// Whether a closure of a test has taken a role.
+    pub(crate) has_roles: bool,
     /// Whether a node has reported that.
     pub(crate) is_announced: bool,
     /// Counts the things that have happened for the first time.

@@ -12,7 +12,7 @@ use crate::system::output::text::printable;
 /// A story shows this many characters of an event.
 const SHOWN: usize = 400;
 
-/// Returns whether these words are such a report. It needs no answer.
+/// Returns whether these words are such a report. It gets no answer.
 pub(super) fn take(words: &[String], member: &Member, cx: &mut Cx<'_>) -> bool {
     match words {
         [verb, kind, json, text] if verb == "emit" => {

@@ -37,6 +37,7 @@ impl ProgramNode {
                         && *role != self.service.incarnation.role.0
                     {
                         self.service.incarnation.role = Role(interned(role));
+                        ClusterState::of(cx).has_roles = true;
                         cx.emit(Event::Role(self.service.incarnation.role.0));
                     }
                 }
