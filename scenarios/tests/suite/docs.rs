@@ -260,6 +260,7 @@ fn the_guide_to_programs_works() {
     follow("programs.md");
     follow("exec.md");
     follow("assertions.md");
+    follow("scripts.md");
 }
 
 #[test]

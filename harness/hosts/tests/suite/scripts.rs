@@ -88,18 +88,27 @@ fn a_script_follows_roles_and_lines() {
 }
 
 #[test]
-fn a_fault_after_a_point_comes_before_the_next_step() {
+fn a_fault_after_a_wait_comes_before_the_next_step() {
     let mut sim = with_server(true);
+    sim.host("quick", async || {
+        sleep(SECOND * 5).await;
+        println!("first");
+        std::thread::sleep(std::time::Duration::from_micros(2));
+        println!("second");
+        std::future::pending().await
+    });
     sim.script(async |t| {
-        let synced = t.after(Trigger::event(NodeEvent::Sync, 1));
+        let syncing = t.after(Trigger::event(NodeEvent::UnsyncedWrite, 1));
         let asking = tokio::spawn(ticket("server"));
-        t.kill(synced.await).end();
+        t.kill(syncing.await).end();
         assert!(asking.await?.is_err());
-        t.ready("server").await;
-        assert_eq!(ticket("server").await?, 2);
+
+        let second = t.log("quick", "second");
+        t.log("quick", "first").await;
+        t.pause("quick");
+        assert!(timeout(SECOND, second).await.is_err());
         Ok(())
     });
-    sim.scenario(|it| it.seeds(3));
     sim.run();
 }
 
