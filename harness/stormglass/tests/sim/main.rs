@@ -13,6 +13,7 @@ mod orphans;
 #[cfg(all(target_os = "linux", target_env = "gnu"))]
 mod outside;
 mod kept;
+mod ported;
 mod premise;
 mod script;
 mod scripted;
