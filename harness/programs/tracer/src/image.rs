@@ -19,7 +19,8 @@ use elf::{ElfStream, abi};
 
 use crate::arch;
 use crate::error::Error;
-use crate::page::memory_file;
+use crate::page::{PAGE, memory_file};
+use crate::search::find_all;
 use crate::stack::Tables;
 
 /// Identifies the content of a file: its device, inode, length and time of change.
@@ -44,6 +45,8 @@ pub struct Image {
     pub(crate) entry: u64,
     interpreter: Option<PathBuf>,
     pub(crate) segments: Vec<ProgramHeader>,
+    /// Where the table of these segments ends in the file.
+    headers_end: u64,
     /// The offsets in the file of the instructions that must trap.
     traps: Vec<u64>,
     /// The copy with the traps, and that which also names [`LOADER`].
@@ -100,6 +103,10 @@ impl Image {
         let mut image = Image {
             entry: elf.ehdr.e_entry,
             interpreter,
+            headers_end: elf
+                .ehdr
+                .e_phoff
+                .saturating_add(segments.len() as u64 * u64::from(elf.ehdr.e_phentsize)),
             segments,
             traps: Vec::new(),
             copies: Default::default(),
@@ -170,13 +177,22 @@ impl Image {
             return Ok(copy);
         }
         let copy = memory_file(c"stormglass-code").map_err(|errno| Error::Other(WHAT, errno))?;
-        let end = file.metadata().map_err(Error::io(WHAT))?.len();
+        let len = file.metadata().map_err(Error::io(WHAT))?.len();
+        copy.set_len(len).map_err(Error::io(WHAT))?;
+        // Programs can map any part of the other copy.
+        let end = if loader_at.is_some() { len.min(self.loaded_len()) } else { len };
         let chunks = (0..end).step_by(CHUNK as usize).map(|at| (at, read(file, at..end.min(at + CHUNK))));
         let traps = self.traps.iter().map(|&offset| (offset, arch::TRAP.to_vec()));
         for (at, bytes) in chunks.chain(traps).chain(loader_at.map(|at| (at, LOADER.1.to_vec()))) {
             copy.write_all_at(&bytes, at).map_err(Error::io(WHAT))?;
         }
         Ok(slot.get_or_init(|| copy))
+    }
+
+    /// How much of the file Linux reads or maps to execute it. The debug information of a test follows, and is several times as large.
+    fn loaded_len(&self) -> u64 {
+        let ends = self.segments.iter().map(|segment| bytes_of(segment).end);
+        ends.fold(self.headers_end, u64::max).checked_next_multiple_of(PAGE).unwrap_or(u64::MAX)
     }
 }
 
@@ -197,7 +213,7 @@ fn candidates(file: &File, range: &Range<u64>) -> Vec<u64> {
             break;
         }
         for pattern in arch::PATTERNS {
-            let offsets = memchr::memmem::find_iter(&bytes, pattern).map(|index| index as u64);
+            let offsets = find_all(&bytes, pattern).into_iter().map(|index| index as u64);
             found.extend(offsets.filter(|&index| index < CHUNK).map(|index| start + index));
         }
     }

@@ -15,6 +15,7 @@
 //! | `filter` | decides which calls stop a thread |
 //! | `page`, `vdso` | the code and the clock that all programs of a machine share with the tracer |
 //! | `image` | finds the instructions in a file that would reveal the real processor or the real time |
+//! | `search` | searches such a file quickly, also without optimisation |
 //! | `generated` | finds them in the code that a program generates |
 //! | `pauses` | decides which `pause` instructions take time |
 //! | `spin` | recognizes loops that wait for another thread without any call |
@@ -43,6 +44,7 @@ mod memory;
 mod page;
 mod pauses;
 mod pin;
+mod search;
 mod space;
 mod spawn;
 mod spin;

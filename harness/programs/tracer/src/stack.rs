@@ -84,7 +84,7 @@ impl Module {
         if let Some(function) = tables.go.as_ref().and_then(|go| go.function(address)) {
             return (function.name, function.size.and_then(|size| frame.caller(size, memory)));
         }
-        let name = tables.name(address).unwrap_or_else(|| format!("{}+{address:#x}", self.name));
+        let name = tables.name(address, &self.file).unwrap_or_else(|| format!("{}+{address:#x}", self.name));
         (name, tables.caller(address, frame, memory).unwrap_or_else(|| frame.caller_by_pointer(memory)))
     }
 }

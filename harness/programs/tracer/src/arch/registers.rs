@@ -15,6 +15,9 @@ const CALL_LEN: u64 = 2;
 
 /// The number of registers before the pointers to thread-local storage. Programs change these only through a call.
 const CHANGING: usize = 21;
+/// The same with those two pointers. Only the selectors of data segments follow.
+const STORED: usize = CHANGING + 2;
+const WORD: usize = size_of::<u64>();
 
 /// The general registers of a stopped thread.
 #[derive(Clone, Copy, Debug)]
@@ -48,30 +51,30 @@ impl Registers {
 
     /// Loads the registers that a program can have changed. Each one costs time, and the segments most.
     pub(crate) fn reload(&mut self, thread: Pid) -> Result<(), Errno> {
-        let mut words = [[0; 8]; CHANGING];
-        transfer(libc::PTRACE_GETREGSET, libc::NT_PRSTATUS, thread, words.as_flattened_mut())?;
-        for (field, word) in self.in_order().into_iter().zip(words) {
-            *field = u64::from_ne_bytes(word);
-        }
-        Ok(())
+        transfer(libc::PTRACE_GETREGSET, libc::NT_PRSTATUS, thread, &mut self.bytes()[..CHANGING * WORD])
+            .map(drop)
     }
 
     /// Stores the registers up to the last one that differs from `present`, which the thread has now.
     pub(crate) fn store(mut self, thread: Pid, mut present: Registers) -> Result<(), Errno> {
-        let (new, old) = (self.in_order().map(|field| *field), present.in_order());
-        let Some(last) = new.iter().zip(old).rposition(|(new, old)| new != old) else { return Ok(()) };
-        let mut words = new.map(u64::to_ne_bytes);
-        transfer(libc::PTRACE_SETREGSET, libc::NT_PRSTATUS, thread, words[..=last].as_flattened_mut())
+        let (new, old) = (self.bytes(), present.bytes());
+        // This runs for every call, and iterators are slow without optimisation.
+        let mut len = STORED * WORD;
+        while len > 0 && new[len - 1] == old[len - 1] {
+            len -= 1;
+        }
+        if len == 0 {
+            return Ok(());
+        }
+        transfer(libc::PTRACE_SETREGSET, libc::NT_PRSTATUS, thread, &mut new[..len.next_multiple_of(WORD)])
             .map(drop)
     }
 
-    /// The registers in the order of ptrace, without the selectors of data segments.
-    #[rustfmt::skip]
-    const fn in_order(&mut self) -> [&mut u64; CHANGING + 2] {
-        let libc::user_regs_struct {
-            r15, r14, r13, r12, rbp, rbx, r11, r10, r9, r8, rax, rcx, rdx, rsi, rdi, orig_rax, rip, cs, eflags, rsp, ss, fs_base, gs_base, ..
-        } = &mut self.0;
-        [r15, r14, r13, r12, rbp, rbx, r11, r10, r9, r8, rax, rcx, rdx, rsi, rdi, orig_rax, rip, cs, eflags, rsp, ss, fs_base, gs_base]
+    /// The registers as ptrace transfers them.
+    #[allow(unsafe_code, reason = "libc has no such view")]
+    const fn bytes(&mut self) -> &mut [u8; size_of::<libc::user_regs_struct>()] {
+        // SAFETY: the structure has the layout of C and only fields of 64 bits, so it has no padding, and any bytes are valid in it.
+        unsafe { &mut *(&raw mut self.0).cast() }
     }
 
     /// The stack pointer.

@@ -19,6 +19,7 @@ use crate::arch::Frame;
 use crate::functions::Function;
 use crate::image::{Image, is_code, read};
 use crate::memory::Memory;
+use crate::search::find_all;
 
 type Elf<'f> = ElfStream<NativeEndian, &'f File>;
 
@@ -26,15 +27,16 @@ type Elf<'f> = ElfStream<NativeEndian, &'f File>;
 const LONGEST_NAME: usize = 200;
 /// A function has at most this many names.
 const MOST_NAMES: usize = 16;
-/// BoringSSL and its forks have this text if they check their own code when they start.
-const SELF_CHECK: &[u8] = b"FIPS integrity test";
+/// BoringSSL and its forks have this text if they check their own code when they start. It is in small letters here, because a test
+/// that runs its own binary as a node contains this crate too.
+const SELF_CHECK: &[u8] = b"fips integrity test";
 /// The code that a linker adds has no tables, and is shorter than this.
 const START_UP_CODE: u64 = 384;
 
 #[derive(Default)]
 pub(crate) struct Tables {
-    /// In the order of their addresses.
-    symbols: Vec<(Range<u64>, String)>,
+    /// In the order of their addresses. Most runs need none of them.
+    symbols: OnceLock<Vec<(Range<u64>, String)>>,
     functions: OnceLock<Arc<[Function]>>,
     /// Where the constants are in the file.
     constants: Range<u64>,
@@ -55,11 +57,10 @@ impl fmt::Debug for Tables {
 impl Tables {
     pub(super) fn read(file: &File) -> Option<Tables> {
         let mut elf = Elf::open_stream(file).ok()?;
-        let mut symbols = functions_of(elf.symbol_table().ok().flatten());
-        symbols.extend(functions_of(elf.dynamic_symbol_table().ok().flatten()));
-        symbols.sort_by_key(|(range, _)| range.start);
+        let symbols = OnceLock::new();
         let go = section(&mut elf, ".gopclntab").or_else(|| section(&mut elf, ".data.rel.ro.gopclntab"));
         let go = go.and_then(|(_, bytes)| {
+            let symbols = symbols.get_or_init(|| symbols_of(file));
             let by_symbol = symbols.iter().find(|(_, name)| name == "runtime.text").map(|it| it.0.start);
             let (start, code) = section(&mut elf, ".text")?;
             GoTable::new(bytes, by_symbol, (start, &code))
@@ -76,13 +77,15 @@ impl Tables {
     /// The functions that can have breakpoints, in order.
     pub(crate) fn functions(&self, image: &Image, file: &File) -> Arc<[Function]> {
         let list = || {
-            if memchr::memmem::find(&read(file, self.constants.clone()), SELF_CHECK).is_some() {
+            if checks_itself(&read(file, self.constants.clone())) {
                 return Arc::default();
             }
             let mut all: Vec<Function> = self.go.iter().flat_map(GoTable::functions).collect();
             all.extend(self.unwound().into_iter().map(|addresses| Function::new(addresses, false)));
             if self.go.is_none() && self.is_mostly_outside(&all) {
-                all.extend(self.symbols.iter().map(|(addresses, _)| Function::new(addresses.clone(), false)));
+                all.extend(
+                    self.symbols(file).iter().map(|(addresses, _)| Function::new(addresses.clone(), false)),
+                );
             }
             all.retain(|Function { addresses, .. }| {
                 let mut code = image.segments.iter().filter(|it| is_code(it));
@@ -120,9 +123,14 @@ impl Tables {
         all
     }
 
+    fn symbols(&self, file: &File) -> &[(Range<u64>, String)] {
+        self.symbols.get_or_init(|| symbols_of(file))
+    }
+
     /// Of several names, the public one is shortest.
-    pub(super) fn name(&self, address: u64) -> Option<String> {
-        let earlier = &self.symbols[..self.symbols.partition_point(|(range, _)| range.start <= address)];
+    pub(super) fn name(&self, address: u64, file: &File) -> Option<String> {
+        let symbols = self.symbols(file);
+        let earlier = &symbols[..symbols.partition_point(|(range, _)| range.start <= address)];
         let near = &earlier[earlier.len().saturating_sub(MOST_NAMES)..];
         let names = near.iter().filter(|(range, _)| range.contains(&address)).map(|(_, name)| name);
         let name = names.min_by_key(|name| (name.starts_with('_'), name.len()))?;
@@ -170,9 +178,23 @@ fn demangle_cpp(name: &str) -> Option<String> {
     cpp_demangle::Symbol::new(name.as_bytes()).ok()?.demangle_with_options(&options).ok()
 }
 
+fn checks_itself(constants: &[u8]) -> bool {
+    let mut text = std::hint::black_box(SELF_CHECK).to_vec();
+    text[.."fips".len()].make_ascii_uppercase();
+    !find_all(constants, &text).is_empty()
+}
+
 fn section(elf: &mut Elf<'_>, name: &str) -> Option<(u64, Vec<u8>)> {
     let header = *elf.section_header_by_name(name).ok()??;
     Some((header.sh_addr, elf.section_data(&header).ok()?.0.to_vec()))
+}
+
+fn symbols_of(file: &File) -> Vec<(Range<u64>, String)> {
+    let Ok(mut elf) = Elf::open_stream(file) else { return Vec::new() };
+    let mut symbols = functions_of(elf.symbol_table().ok().flatten());
+    symbols.extend(functions_of(elf.dynamic_symbol_table().ok().flatten()));
+    symbols.sort_by_key(|(range, _)| range.start);
+    symbols
 }
 
 fn functions_of(
@@ -187,4 +209,18 @@ fn functions_of(
         ))
     });
     named.collect()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_program_that_contains_the_tracer_has_functions() {
+        let file = File::open(std::env::current_exe().unwrap()).unwrap();
+        let (image, tables) = (Image::of(&file).unwrap(), Tables::read(&file).unwrap());
+        assert!(!tables.functions(&image, &file).is_empty());
+        let acronym = std::hint::black_box("fips").to_uppercase();
+        assert!(checks_itself(format!("{acronym} integrity test failed").as_bytes()));
+    }
 }
