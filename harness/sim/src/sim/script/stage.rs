@@ -43,7 +43,7 @@ pub(super) struct Stage<S: System> {
     actions: RefCell<VecDeque<Action<S>>>,
     probes: RefCell<Vec<Weak<Probe<S>>>>,
     /// The nodes that are up.
-    pub(super) nodes: RefCell<SortedMap<NodeId, AsyncContext<S>>>,
+    pub(super) nodes: RefCell<Vec<(NodeId, AsyncContext<S>)>>,
     pub(super) notes: Rc<Notes>,
 }
 
@@ -201,11 +201,16 @@ impl<S: System<Node = AsyncProcess<S>, Event = Event>> Stage<S> {
 
     fn look_at_nodes(&self, director: &Director<'_, S>) {
         let nodes = &mut *self.nodes.borrow_mut();
+        nodes.clear();
         for &node in director.plan().cluster.nodes() {
-            match director.node(node) {
-                Some(process) => nodes.insert(node, context_of(process)),
-                None => nodes.remove(&node),
-            };
+            if let Some(process) = director.node(node) {
+                nodes.push((node, context_of(process)));
+            }
         }
+    }
+
+    /// The context of a node, if it is up.
+    pub(super) fn node(&self, node: NodeId) -> Option<AsyncContext<S>> {
+        self.nodes.borrow().iter().find(|(id, _)| *id == node).map(|(_, cx)| cx.clone())
     }
 }

@@ -160,7 +160,7 @@ impl<M: Message, O: Value, R: Value> Script<M, O, R> {
     /// The script sees at once that these nodes are down.
     fn stopping(&self, nodes: &dyn Members) -> Vec<Address> {
         let hosts = nodes.addresses();
-        self.stage.nodes.borrow_mut().retain(|&node, _| !hosts.contains(&node.into()));
+        self.stage.nodes.borrow_mut().retain(|&(node, _)| !hosts.contains(&node.into()));
         hosts
     }
 

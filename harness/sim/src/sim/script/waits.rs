@@ -130,7 +130,7 @@ impl<M: Message, O: Value, R: Value> Script<M, O, R> {
     #[track_caller]
     pub fn role_of(&self, node: NodeId) -> Option<Role> {
         assert!(self.nodes().contains(&node), "there is no node {node}");
-        self.stage.nodes.borrow().get(&node).map(role_of)
+        self.stage.node(node).as_ref().map(role_of)
     }
 
     /// A copy of the value that a node has [shown](stormglass_async::AsyncContext::shown) under this name. It is `None` while the node is down, has not
@@ -143,7 +143,7 @@ impl<M: Message, O: Value, R: Value> Script<M, O, R> {
     pub fn state<T: Clone + Debug + 'static>(&self, node: NodeId, name: &str) -> Option<T> {
         assert!(self.nodes().contains(&node), "there is no node {node}");
         let (shown, reads) =
-            (self.stage.nodes.borrow().get(&node).map(shown_by), &mut *self.stage.notes.reads.borrow_mut());
+            (self.stage.node(node).as_ref().map(shown_by), &mut *self.stage.notes.reads.borrow_mut());
         let found = shown.iter().flatten().rfind(|(own, _)| *own == name);
         let Some(value) = found.and_then(|(_, value)| value.try_borrow().ok()) else {
             reads.has_missed = true;

@@ -62,6 +62,7 @@ fn a_deposed_leader_is_never_taken_for_its_successor() {
         cut.end();
         assert_ne!(first, second);
         assert_eq!((t.role_of(first), t.role(Role::LEADER).await), (Some(Role::LEADER), second));
+        agree(&t, 1, 3).await;
     });
     sim.run();
 }
