@@ -220,6 +220,7 @@ mod tests {
         let file = File::open(std::env::current_exe().unwrap()).unwrap();
         let (image, tables) = (Image::of(&file).unwrap(), Tables::read(&file).unwrap());
         assert!(!tables.functions(&image, &file).is_empty());
+        assert_eq!(tables.name(image.entry, &file).as_deref(), Some("_start"));
         let acronym = std::hint::black_box("fips").to_uppercase();
         assert!(checks_itself(format!("{acronym} integrity test failed").as_bytes()));
     }
