@@ -89,7 +89,7 @@ fn a_message_arrives_when_the_script_delivers_it() {
     let mut sim = with_seeds(3);
     let server = sim.node(async |cx| {
         let _received = cx.shown("received", answer(&cx).await);
-        std::future::pending().await
+        std::future::pending::<()>().await;
     });
     sim.script(async move |t| {
         let hold = t.hold(t.me(), server);

@@ -127,7 +127,7 @@ impl Node {
                 self.delay_election();
             }
             Voted { term } if term == self.term && self.role == Role::CANDIDATE => {
-                self.count_vote(from).await
+                self.count_vote(from).await;
             }
             Append { term, at, term_before, entries, commit } => {
                 let fits = term == self.term && at <= self.log.len() && self.term_before(at) == term_before;

@@ -1,7 +1,7 @@
 //! Tests of stores that recover from their disks.
 
 use stormglass::Journal;
-use stormglass::prelude::NodeId;
+use stormglass::prelude::{Draws, NodeId};
 
 use super::Message::{Ping, Pong, Store};
 use super::{Context, SECOND, Script, Sim, ms, random_span, with_seeds};
@@ -114,7 +114,7 @@ async fn primary(cx: Context) {
     let (mut table, rows) = Journal::<u64>::open(&cx, "table").await.unwrap();
     let (mut file, mut records) = Journal::<u64>::open(&cx, "log").await.unwrap();
     if records.is_empty() {
-        records = vec![cx.rng(|rng| rng.next()), rows.iter().sum()];
+        records = vec![cx.rng(Draws::next), rows.iter().sum()];
         file.append(&records[0]).await;
         file.append(&records[1]).await;
     }
