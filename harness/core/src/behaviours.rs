@@ -54,6 +54,8 @@ pub struct Behaviours {
     pub faults_hit_logs: bool,
     /// An async function that has spawned no task is polled only once for each input, and a sleep that is already over does not yield.
     pub polls_once: bool,
+    /// A busy wait whose state never repeats keeps its turn until it exceeds the limit on computing.
+    pub busy_waits_keep_turn: bool,
 }
 
 impl Behaviours {
@@ -85,6 +87,7 @@ impl Behaviours {
             kill_aborts_syncs: format < 4,
             faults_hit_logs: format < 4,
             polls_once: format < 4,
+            busy_waits_keep_turn: format < 4,
         }
     }
 }

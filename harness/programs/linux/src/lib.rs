@@ -55,4 +55,5 @@ pub use stormglass_tracer::arch::{
 pub mod internal {
     pub use crate::calls::reference_page;
     pub use crate::machine::disturbing::{awaits_syncs, connections_with};
+    pub use crate::scheduler::endless_turns::EndlessTurns;
 }

@@ -80,6 +80,7 @@ impl Machine {
             report: Report::default(),
             short_io: Default::default(),
             preempting: Default::default(),
+            busy_waits: Default::default(),
             seen: crate::coverage::Seen::new(config.host.reached.clone()),
             activity: 0,
             debugger: None,

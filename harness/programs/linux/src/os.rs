@@ -35,6 +35,7 @@ pub(crate) struct Os {
     pub(crate) report: Report,
     pub(crate) short_io: crate::calls::ShortIo,
     pub(crate) preempting: crate::scheduler::preemption::Preempting,
+    pub(crate) busy_waits: crate::scheduler::busy_waits::BusyWaits,
     pub(crate) seen: crate::coverage::Seen,
     /// Counts everything that may have made a file ready. While it stays the same, the scheduler need not look at files again.
     pub(crate) activity: u64,

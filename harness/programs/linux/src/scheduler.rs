@@ -1,15 +1,20 @@
 //! Chooses the thread that runs, lets it run to its next call, and ends waits.
 //!
 //! A thread alternates between two kinds of turns: it computes until it makes a call, and the call is executed. After each turn the
-//! seed may choose another thread. Computing takes no virtual time, and calls take a little. A fault can add [further turns](preemption).
+//! seed may choose another thread. Computing takes no virtual time, and calls take a little. A fault can add [further turns](preemption),
+//! and a [busy wait](busy_waits) is interrupted.
 
+pub(crate) mod busy_waits;
+pub(crate) mod endless_turns;
 mod polling;
 pub(crate) mod preemption;
 
 use stormglass_core::time::Duration;
-use stormglass_tracer::{Round, Stop, TICK_NANOS};
+use stormglass_tracer::{Round, Spin, Stop, TICK_NANOS};
 
 pub(crate) use polling::{Polling, Turn, note_turn};
+
+use endless_turns::{Evidence, TurnId};
 
 use crate::calls::{self, Pending, Wait};
 use crate::clock::{Base, MICROSECOND, MILLISECOND, Nanos};
@@ -148,8 +153,13 @@ impl Scheduler {
             Ok(Stop::Call(number, arguments)) => {
                 let thread = os.tasks.thread_mut(id);
                 (thread.state, thread.polling.ticks) = (State::Calling(Pending::new(number, arguments)), 0);
+                thread.polling.waiting = None;
             }
             Ok(Stop::Fault(fault)) => signals::raise_fault(os, id, fault),
+            Ok(Stop::Yield) if let Some(address) = os.tasks.thread(id).real.busy_wait() => {
+                self.current = 0;
+                busy_waits::stopped(os, id, address)?;
+            }
             Ok(Stop::Yield) if let Some(address) = os.tasks.thread(id).real.preempted_at => {
                 self.current = 0;
                 abort_sequence(os.tasks.thread_mut(id));
@@ -198,8 +208,10 @@ fn can_continue(os: &Os, id: Id) -> bool {
 /// The inner error is the round in which the thread spins.
 fn run_to_stop(os: &mut Os, id: Id, busy: &mut u64) -> Result<Result<Stop, Round>, Failure> {
     let (mut ticks, mut endless) = (0, Loop::default());
+    let mut early = busy_waits::prepare(os, id)?;
     loop {
-        match debugger::resume(os, id)? {
+        match early.take().map_or_else(|| debugger::resume(os, id), Ok)? {
+            Stop::Yield if busy_waits::continues(os, id) => continue,
             Stop::Tick => (ticks, *busy) = (ticks + 1, *busy + 1),
             Stop::Call(number, arguments)
                 if let Some(result) = coverage::execute(os, id, number, arguments) =>
@@ -220,8 +232,7 @@ fn run_to_stop(os: &mut Os, id: Id, busy: &mut u64) -> Result<Result<Stop, Round
         }
         if ticks >= FIRST_SUSPICION
             && ticks.is_power_of_two()
-            && let Some(round) = (os.tasks.thread_mut(id).real)
-                .park_at((ticks * STEPS_PER_TICK).min(MOST_STEPS) as usize, os.report.digest)?
+            && let Some(round) = inspect(os, id, (ticks * STEPS_PER_TICK).min(MOST_STEPS))?
         {
             return Ok(Err(round));
         }
@@ -233,10 +244,15 @@ fn run_to_stop(os: &mut Os, id: Id, busy: &mut u64) -> Result<Result<Stop, Round
             endless.sample(os, id);
         }
         if computed > most.as_nanos() {
-            let thread = os.tasks.describe(id);
-            let what =
-                format!("{thread} has computed for {most} without a system call, perhaps in an endless loop");
-            return Err(Failure::beyond("computing", endless.added_to(what)));
+            // Readings of the clock end a turn, so many short ones can reach the limit too.
+            if ticks * TICK_NANOS > most.as_nanos() / 2 && busy_waits::can_interrupt(os, id) {
+                // Whether an earlier look came after the start of the loop depends on real time.
+                if let Some(round) = inspect(os, id, MOST_STEPS)? {
+                    return Ok(Err(round));
+                }
+                busy_waits::note_limit(os, id);
+            }
+            return Err(too_long(os, id, endless));
         }
         if *busy * TICK_NANOS / BUSY > most.as_nanos() {
             let (thread, most) = (os.tasks.describe(id), Duration::from_nanos(most.as_nanos() * BUSY));
@@ -249,6 +265,41 @@ fn run_to_stop(os: &mut Os, id: Id, busy: &mut u64) -> Result<Result<Stop, Round
     }
 }
 
+/// Looks for a loop of at most `steps` instructions that only others can end. Returns its round if the thread can be parked in it.
+/// For any other such loop, this attempt of the run fails.
+fn inspect(os: &mut Os, id: Id, steps: u64) -> Result<Option<Round>, Failure> {
+    let (can_interrupt, choice) = (busy_waits::can_interrupt(os, id), os.report.digest);
+    let real = &mut os.tasks.thread_mut(id).real;
+    if !can_interrupt {
+        return Ok(real.park_at(steps as usize, choice)?);
+    }
+    let address = match real.find_spin(steps as usize, choice)? {
+        None => return Ok(None),
+        Some(Spin::Parked(round)) => return Ok(Some(round)),
+        Some(Spin::Endless(address)) => address,
+    };
+    // A state that repeats only after many rounds is parked too, so the result does not depend on which look comes first.
+    if steps < MOST_STEPS
+        && let Some(round) = real.park_at(MOST_STEPS as usize, choice)?
+    {
+        return Ok(Some(round));
+    }
+    TurnId::of(os, id).add(Evidence::Proof(address));
+    let what = format!("{} waits in a loop without a system call", os.tasks.describe(id));
+    Err(Failure::new(what + ", which cannot be interrupted while the run is inspected"))
+}
+
+fn too_long(os: &Os, id: Id, endless: Loop) -> Failure {
+    let (thread, most) = (os.tasks.describe(id), os.config.limits.computing);
+    let what = format!("{thread} has computed for {most} without a system call, perhaps in an endless loop");
+    Failure::beyond("computing", endless.added_to(what))
+}
+
+/// How long a thread rests that has spun for this long.
+fn rest_after(spun: Nanos) -> Nanos {
+    (spun / 4).clamp(PARKED.0, PARKED.1)
+}
+
 fn park(os: &mut Os, id: Id, since: Nanos, round: Round) -> Result<(), Failure> {
     let (spun, most) = (os.clock.now - since, os.config.limits.computing);
     if spun as u64 > most.as_nanos() {
@@ -258,7 +309,7 @@ fn park(os: &mut Os, id: Id, since: Nanos, round: Round) -> Result<(), Failure> 
         endless.sample(os, id);
         return Err(Failure::beyond("computing", endless.added_to(what)));
     }
-    let until = os.clock.after((spun / 4).clamp(PARKED.0, PARKED.1));
+    let until = os.clock.after(rest_after(spun));
     let thread = os.tasks.thread_mut(id);
     (thread.state, thread.polling.ticks) = (State::Parked { since, until, round }, 0);
     abort_sequence(thread);

@@ -15,7 +15,7 @@ pub(crate) use code::{AFTER_REAL_CALL, CALL_AND_BREAK, FUNCTIONS, REAL_CALL, cod
 pub(crate) use debugging::{BREAK, Frame, after_special, from_gdb, to_gdb};
 #[doc(hidden)]
 pub use debugging::{GDB_DESCRIPTION, GDB_INSTRUCTION_POINTER};
-pub(crate) use effects::{Effects, Place};
+pub(crate) use effects::{Counting, Effects, OVERFLOW_FLAGS, Place};
 pub(crate) use instructions::{
     CONTEXT, PATTERNS, PAUSE, TRAP, Trapped, can_step, execute_trapped, must_trap,
 };

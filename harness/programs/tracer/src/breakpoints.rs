@@ -4,6 +4,7 @@
 //! |---|---|
 //! | coverage | It is noted and removed. The thread goes on, so the run is the same as without it. |
 //! | preemption | The thread stops with [`Stop::Yield`](crate::Stop::Yield) before the instruction, and passes it when it continues. |
+//! | busy wait | The same, but it is back in place after that one instruction. |
 //! | debugger | The debugger learns of it first. |
 
 use std::collections::BTreeMap;
@@ -25,6 +26,9 @@ pub enum Purpose {
     Debugger = 4,
 }
 
+/// The further purpose of a breakpoint in a busy wait.
+const BUSY_WAIT: u8 = 8;
+
 #[derive(Clone, Debug, Default)]
 pub(crate) struct Breakpoints {
     sites: BTreeMap<u64, Site>,
@@ -44,22 +48,22 @@ struct Site {
 
 impl Breakpoints {
     /// The addresses are in order.
-    fn add(&mut self, memory: Memory, addresses: &[u64], purpose: Purpose) -> Result<(), Error> {
+    fn add(&mut self, memory: Memory, addresses: &[u64], purpose: u8) -> Result<(), Error> {
         edit(memory, addresses, &mut |address, byte| {
             if *byte != BREAK {
                 self.sites.insert(address, Site { byte: std::mem::replace(byte, BREAK), purposes: 0 });
             }
             // Without a site, the program has a breakpoint of its own there.
             if let Some(site) = self.sites.get_mut(&address) {
-                site.purposes |= purpose as u8;
+                site.purposes |= purpose;
             }
         })
     }
 
-    fn remove(&mut self, memory: Memory, addresses: &[u64], purpose: Purpose) -> Result<(), Error> {
+    fn remove(&mut self, memory: Memory, addresses: &[u64], purpose: u8) -> Result<(), Error> {
         let mut is_unused = |address: &u64| {
             self.sites.get_mut(address).is_some_and(|site| {
-                site.purposes &= !(purpose as u8);
+                site.purposes &= !purpose;
                 site.purposes == 0
             })
         };
@@ -84,6 +88,10 @@ impl Breakpoints {
         self.sites.get(&address).is_some_and(|site| site.purposes & purpose as u8 != 0)
     }
 
+    fn is_busy_wait(&self, address: u64) -> bool {
+        self.sites.get(&address).is_some_and(|site| site.purposes & BUSY_WAIT != 0)
+    }
+
     /// Whether the tracer has a breakpoint here that the program must not notice.
     pub(crate) fn is_hidden(&self, address: u64) -> bool {
         self.sites.contains_key(&address) && !self.has(address, Purpose::Debugger)
@@ -100,12 +108,12 @@ impl Thread {
     /// Sets breakpoints in its process, at the starts of instructions. The addresses are in order.
     #[doc(hidden)]
     pub fn add_breakpoints(&self, addresses: &[u64], purpose: Purpose) -> Result<(), Error> {
-        self.space().breakpoints.add(self.memory(), addresses, purpose)
+        self.space().breakpoints.add(self.memory(), addresses, purpose as u8)
     }
 
     #[doc(hidden)]
     pub fn remove_breakpoints(&self, addresses: &[u64], purpose: Purpose) -> Result<(), Error> {
-        self.space().breakpoints.remove(self.memory(), addresses, purpose)
+        self.space().breakpoints.remove(self.memory(), addresses, purpose as u8)
     }
 
     /// Replaces all breakpoints for preemption in its process, and remembers a number for the new ones.
@@ -115,8 +123,22 @@ impl Thread {
         let old = breakpoints.sites.iter().filter(|(_, site)| site.purposes & Purpose::Preemption as u8 != 0);
         let old: Vec<u64> = old.map(|(&address, _)| address).collect();
         (breakpoints.lifted, breakpoints.version) = (None, version);
-        breakpoints.remove(memory, &old, Purpose::Preemption)?;
-        breakpoints.add(memory, addresses, Purpose::Preemption)
+        breakpoints.remove(memory, &old, Purpose::Preemption as u8)?;
+        breakpoints.add(memory, addresses, Purpose::Preemption as u8)
+    }
+
+    /// Sets or removes the breakpoint of a busy wait in its process.
+    #[doc(hidden)]
+    pub fn mark_busy_wait(&self, address: u64, is_marked: bool) -> Result<(), Error> {
+        let change = if is_marked { Breakpoints::add } else { Breakpoints::remove };
+        change(&mut self.space().breakpoints, self.memory(), &[address], BUSY_WAIT)
+    }
+
+    /// The breakpoint of a busy wait that has stopped it.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn busy_wait(&self) -> Option<u64> {
+        self.preempted_at.filter(|&address| self.space().breakpoints.is_busy_wait(address))
     }
 
     /// That number, or 0.
@@ -150,7 +172,8 @@ impl Thread {
             self.space().breakpoints.reached.push(address);
             self.remove_breakpoints(&[address], Purpose::Coverage)?;
         }
-        let is_preempted = self.space().breakpoints.has(address, Purpose::Preemption);
+        let is_busy_wait = self.space().breakpoints.is_busy_wait(address);
+        let is_preempted = is_busy_wait || self.space().breakpoints.has(address, Purpose::Preemption);
         if is_preempted {
             self.preempted_at = Some(address);
             self.restore_lifted()?;
@@ -161,6 +184,10 @@ impl Thread {
     /// Lets a preempted thread execute its instruction. Returns whether it was preempted.
     pub(crate) fn pass_breakpoint(&mut self) -> Result<bool, Error> {
         let here = self.registers().instruction_pointer();
+        if self.busy_wait() == Some(here) {
+            self.preempted_at = None;
+            return self.step_over(here).map(|()| true);
+        }
         // The handler of a signal may come first. The thread then hits the breakpoint again.
         if self.preempted_at.take() != Some(here) || !self.space().breakpoints.has(here, Purpose::Preemption)
         {
@@ -175,6 +202,16 @@ impl Thread {
             self.remove_breakpoints(&[here], Purpose::Preemption)?;
         }
         Ok(true)
+    }
+
+    /// Executes the instruction under the breakpoint of a busy wait.
+    fn step_over(&mut self, address: u64) -> Result<(), Error> {
+        let original = self.space().breakpoints.sites[&address].byte;
+        _ = self.memory().change_byte(address, |byte| *byte = original);
+        let succeeds = self.step()?;
+        _ = self.memory().change_byte(address, |byte| *byte = BREAK);
+        // The instruction must fail again without the breakpoint, so that the program gets its signal.
+        if succeeds { Ok(()) } else { self.mark_busy_wait(address, false) }
     }
 
     /// Call this only at a point that is the same in every run.

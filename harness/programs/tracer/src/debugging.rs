@@ -38,6 +38,9 @@ impl Thread {
     /// Executes one instruction. `None` unless that stops the thread.
     #[doc(hidden)]
     pub fn resume_once(&mut self, tracer: &Tracer) -> Result<Option<Stop>, Error> {
+        if self.busy_wait() == Some(self.registers().instruction_pointer()) {
+            return self.pass_breakpoint().map(|_| None);
+        }
         if !self.pass_breakpoint()? && self.meet_breakpoint()? {
             return Ok(Some(Stop::Yield));
         }

@@ -64,5 +64,7 @@ pub use page::{Clock, Tracer, memory_file};
 pub use spawn::{Program, USER};
 pub use spin::Round;
 #[doc(hidden)]
+pub use spin::{Spin, survey::Survey};
+#[doc(hidden)]
 pub use stack::{Loaded, Module};
 pub use thread::{Fault, Stop, TICK_NANOS, Thread};

@@ -4,8 +4,12 @@
 //! registers and memory, apart from counters on which the loop does not depend. The thread is parked in a state that does not depend
 //! on the real moment at which it was interrupted: at a fixed instruction of the round, and with counters that have run on to a fixed
 //! value. The real loop would reach that state too.
+//!
+//! A loop whose state changes in any other way has no such state. `endless` and `survey` find an instruction for a breakpoint in it.
 
 mod counters;
+mod endless;
+pub(crate) mod survey;
 
 use crate::arch::{self, Effects, Registers};
 use crate::error::Error;
@@ -16,6 +20,16 @@ use counters::{Counter, Snapshot};
 #[doc(hidden)]
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Round(Vec<u64>);
+
+/// A loop that only others can end.
+#[doc(hidden)]
+#[derive(Debug)]
+pub enum Spin {
+    /// The thread is parked in this round.
+    Parked(Round),
+    /// The loop has the instruction at this address. The state of the thread depends on real time, but the address does not.
+    Endless(u64),
+}
 
 impl Thread {
     /// Parks the thread if it spins in a round of at most `steps` instructions, and returns their number. Otherwise the thread has
@@ -30,8 +44,25 @@ impl Thread {
     /// The same. `choice` selects the instruction at which it stays, so that it does not always hold the same locks.
     #[doc(hidden)]
     pub fn park_at(&mut self, steps: usize, choice: u64) -> Result<Option<Round>, Error> {
+        let lens = self.lens_of_rounds(steps)?;
+        self.park_in(&lens, choice)
+    }
+
+    /// The same, but it also recognizes a loop whose state never repeats.
+    #[doc(hidden)]
+    pub fn find_spin(&mut self, steps: usize, choice: u64) -> Result<Option<Spin>, Error> {
+        let lens = self.lens_of_rounds(steps)?;
+        Ok(match (self.park_in(&lens, choice)?, lens.first()) {
+            (Some(round), _) => Some(Spin::Parked(round)),
+            (None, Some(&len)) => self.endless_loop(len)?.map(Spin::Endless),
+            (None, None) => None,
+        })
+    }
+
+    /// After how many instructions the thread repeats them, and after how many it also repeats its registers.
+    fn lens_of_rounds(&mut self, steps: usize) -> Result<Vec<usize>, Error> {
         let longest = steps.max(self.longest_round());
-        let Some(trace) = self.trace(2 * longest + 2)? else { return Ok(None) };
+        let Some(trace) = self.trace(2 * longest + 2)? else { return Ok(Vec::new()) };
         // The first step gives the flags that every later one has.
         let trace = &trace[1..];
         let places: Vec<_> = trace.iter().map(|it| (it.instruction_pointer(), it.stack_pointer())).collect();
@@ -39,7 +70,11 @@ impl Thread {
         // The same instructions may need several rounds to return to the same values.
         let mut lens: Vec<usize> = [period(&places), period(&states)].into_iter().flatten().collect();
         lens.dedup();
-        for len in lens {
+        Ok(lens)
+    }
+
+    fn park_in(&mut self, lens: &[usize], choice: u64) -> Result<Option<Round>, Error> {
+        for &len in lens {
             if let Some(round) = self.settle(len, choice)? {
                 self.note_round(len);
                 return Ok(Some(round));
@@ -66,6 +101,13 @@ impl Thread {
             }
         }
         Ok(true)
+    }
+
+    /// Executes up to this many instructions, and no call or trap.
+    #[doc(hidden)]
+    pub fn step_on(&mut self, steps: usize) -> Result<(), Error> {
+        self.pass_breakpoint()?;
+        self.trace(steps).map(drop)
     }
 
     /// Parks the thread if it spins in rounds of `len` instructions.

@@ -45,6 +45,7 @@ impl Machine {
             report: os.report.clone(),
             short_io: os.short_io.clone(),
             preempting: os.preempting.clone(),
+            busy_waits: os.busy_waits.clone(),
             seen: os.seen.clone(),
             debugger: None,
             ..*os

@@ -23,6 +23,7 @@ pub(crate) struct Polling {
     calls: u32,
     /// The ticks since it last made a call, or clearly waited for another thread. Readings of the clock do not count as calls.
     pub(super) ticks: u64,
+    pub(super) waiting: Option<super::busy_waits::Waiting>,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

@@ -5,6 +5,7 @@ mod commands;
 mod compat;
 mod inputs;
 pub(crate) mod programs;
+pub(crate) mod rewinding;
 mod set_up;
 pub(crate) mod subject;
 mod vocabulary;

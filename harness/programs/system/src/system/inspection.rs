@@ -19,6 +19,7 @@ use stormglass_subject::Simulation;
 use crate::ending::{Ending, Surroundings};
 use crate::system::checks::monitors::LIMITS;
 use crate::system::factory::programs::Programs;
+use crate::system::factory::rewinding::Rewinding;
 use crate::system::host::shell::ShellSession;
 
 /// One moment of a run of programs.
@@ -119,15 +120,20 @@ struct Run {
 impl Run {
     fn start(case: &dyn Case, seed: Seed) -> Result<Run, String> {
         let (plan, mut run) = case.start(seed).map_err(|problem| problem.message)?;
-        let has_programs = run.as_any_mut().is_some_and(|run| run.is::<MonitoredRun<Programs>>());
+        let has_programs = run.as_any_mut().is_some_and(|run| run.is::<Rewinding>());
         has_programs
             .then_some(Run { simulation: run, plan })
             .ok_or_else(|| "the nodes of this run are no programs".to_owned())
     }
 
+    fn rewinding(&mut self) -> &mut Rewinding {
+        let run = self.simulation.as_any_mut().and_then(|run| run.downcast_mut());
+        run.expect("its type was checked at the start")
+    }
+
     fn world(&mut self) -> &mut World<Programs> {
-        let run = self.simulation.as_any_mut().and_then(|run| run.downcast_mut::<MonitoredRun<Programs>>());
-        run.expect("its type was checked at the start").world_mut()
+        let run = self.rewinding().expose().and_then(|run| run.downcast_mut::<MonitoredRun<Programs>>());
+        run.expect("only programs have such runs").world_mut()
     }
 
     fn step(&mut self) -> bool {

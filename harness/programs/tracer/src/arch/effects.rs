@@ -1,11 +1,19 @@
 //! What one instruction reads and writes.
 
-use iced_x86::{Decoder, DecoderOptions, InstructionInfoFactory, Mnemonic, OpAccess, Register};
+use iced_x86::{
+    Decoder, DecoderOptions, FlowControl, Instruction, InstructionInfoFactory, Mnemonic, OpAccess, OpKind,
+    Register, RflagsBits,
+};
 
 use super::registers::Registers;
 use crate::memory::Memory;
 
 const LONGEST_INSTRUCTION: usize = 15;
+/// A number of 64 bits below this one does not overflow by small steps within any run.
+const FAR_FROM_OVERFLOW: u64 = 1 << 62;
+const SMALL_STEP: u64 = 1 << 16;
+/// The flags that report an overflow.
+pub(crate) const OVERFLOW_FLAGS: u32 = RflagsBits::CF | RflagsBits::OF;
 
 /// Where a number is.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -16,8 +24,9 @@ pub(crate) enum Place {
 }
 
 /// Each place comes with the number of its bytes. Vector registers and the stack pointer are left out.
-#[derive(Debug, Default)]
+#[derive(Debug, Default, PartialEq, Eq)]
 pub(crate) struct Effects {
+    address: u64,
     pub(crate) reads: Vec<(Place, usize)>,
     pub(crate) writes: Vec<(Place, usize)>,
     /// The registers that are part of an address.
@@ -26,6 +35,39 @@ pub(crate) struct Effects {
     pub(crate) flags_written: u32,
     /// Whether it only copies, adds or subtracts.
     pub(crate) is_linear: bool,
+    /// Whether what it reads decides the next instruction or the stack pointer.
+    pub(crate) steers: bool,
+    /// Whether it uses registers other than the general ones.
+    pub(crate) uses_vectors: bool,
+    pub(crate) counting: Option<Counting>,
+}
+
+/// The parts of a checked addition, on a register of 64 bits that is far from an overflow.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum Counting {
+    /// It adds this small constant.
+    Adds(u64),
+    /// It compares two registers that have this small distance.
+    Compares(u64),
+}
+
+impl Counting {
+    fn of(instruction: &Instruction, registers: &mut Registers) -> Option<Counting> {
+        let mut value = |operand| {
+            let register = instruction.op_register(operand);
+            let is_wide = instruction.op_kind(operand) == OpKind::Register && register.is_gpr64();
+            is_wide.then(|| *registers.general(register.number())).filter(|&it| it < FAR_FROM_OVERFLOW)
+        };
+        let small = |number: u64| (1..=SMALL_STEP).contains(&number).then_some(number);
+        match instruction.mnemonic() {
+            Mnemonic::Inc => value(0).map(|_| Counting::Adds(1)),
+            Mnemonic::Add => {
+                value(0).and(instruction.try_immediate(1).ok()).and_then(small).map(Counting::Adds)
+            }
+            Mnemonic::Cmp => small(value(0)?.abs_diff(value(1)?)).map(Counting::Compares),
+            _ => None,
+        }
+    }
 }
 
 impl Effects {
@@ -37,12 +79,19 @@ impl Effects {
         let mut factory = InstructionInfoFactory::new();
         let info = factory.info(&instruction);
         let mut effects = Effects {
+            address: at,
             flags_read: instruction.rflags_read(),
             flags_written: instruction.rflags_modified(),
             is_linear: {
                 use Mnemonic::{Add, Dec, Inc, Lea, Mov, Pop, Push, Sub, Xadd};
                 matches!(instruction.mnemonic(), Mov | Push | Pop | Add | Sub | Inc | Dec | Xadd | Lea)
             },
+            steers: instruction.flow_control() != FlowControl::Next
+                || instruction.is_string_instruction()
+                || instruction.op0_register() == Register::RSP,
+            uses_vectors: (info.used_registers().iter())
+                .any(|used| !used.register().is_gpr() && !used.register().is_segment_register()),
+            counting: Counting::of(&instruction, &mut registers),
             ..Effects::default()
         };
         // The decoder reports a write of 32 bits as one of the whole register.

@@ -48,6 +48,13 @@ impl Snapshot {
         let vectors = arch::extended_state(memory.0).unwrap_or_default();
         Snapshot { values, stack_pointer: registers.stack_pointer(), vectors }
     }
+
+    /// The places that differ one round later, and whether the vector registers do. `None` if the stack pointer differs.
+    pub(super) fn changes(&self, next: &Snapshot) -> Option<(Vec<(Place, usize)>, bool)> {
+        let changed = self.values.iter().zip(&next.values).filter(|(old, new)| old != new);
+        let places = changed.map(|(&(place, size, _), _)| (place, size)).collect();
+        (self.stack_pointer == next.stack_pointer).then_some((places, self.vectors != next.vectors))
+    }
 }
 
 /// The counters of three rounds in a row. `None` if anything else changes, or if the loop depends on them.
@@ -76,10 +83,6 @@ pub(super) fn find(snapshots: &[Snapshot], round: &[Effects]) -> Option<Vec<Coun
 
 /// Whether the counters reach no branch and no address, and are only copied, added and subtracted.
 fn is_independent(counters: &[Counter], round: &[Effects]) -> bool {
-    let parts = |&(place, size): &(Place, usize)| match place {
-        Place::Register(_) => vec![place],
-        Place::Memory(address) => (address..address + size as u64).map(Place::Memory).collect(),
-    };
     let mut counting: BTreeSet<Place> = counters.iter().flat_map(|it| parts(&(it.place, it.size))).collect();
     let mut flags = 0;
     // What the end of a round leaves may reach the beginning of the next.
@@ -96,6 +99,14 @@ fn is_independent(counters: &[Counter], round: &[Effects]) -> bool {
         }
     }
     true
+}
+
+/// A register, or the single bytes of a place in memory.
+pub(super) fn parts(&(place, size): &(Place, usize)) -> Vec<Place> {
+    match place {
+        Place::Register(_) => vec![place],
+        Place::Memory(address) => (address..address + size as u64).map(Place::Memory).collect(),
+    }
 }
 
 /// Gives the counters the values that they would have when the widest one reaches its goal. Returns whether that is possible.

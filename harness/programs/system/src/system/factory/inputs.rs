@@ -8,6 +8,7 @@ use std::sync::{Arc, Mutex, PoisonError};
 use stormglass_files::internal::variables;
 use stormglass_files::programs::inputs::{INPUTS, PROCESSOR};
 use stormglass_kernel::MonitoredRun;
+use stormglass_linux::internal::EndlessTurns;
 use stormglass_plan::engine::Tracing;
 use stormglass_plan::plan::Plan;
 
@@ -26,7 +27,9 @@ pub(crate) fn record(mut programs: Programs, plan: &mut Plan) {
     let named: RealFiles = launches(&settings).flat_map(Launch::named_files).collect();
     let opened = Arc::new(Mutex::new(named));
     programs.opened = Some(opened.clone());
-    drop(MonitoredRun::new(&programs, &Arc::new(plan.clone()), Tracing::Off).finish());
+    EndlessTurns::settle(|| {
+        drop(MonitoredRun::new(&programs, &Arc::new(plan.clone()), Tracing::Off).finish())
+    });
     let opened = opened.lock().unwrap_or_else(PoisonError::into_inner);
     let images = images(&settings);
     let is_of_image = |real: &Path| {

@@ -15,6 +15,7 @@ use stormglass_core::time::{Duration, Time};
 use stormglass_core::verdict::Verdict;
 use stormglass_files::programs::workload_name;
 use stormglass_kernel::MonitoredRun;
+use stormglass_linux::internal::EndlessTurns;
 use stormglass_plan::count::Count;
 use stormglass_plan::engine::Tracing;
 use stormglass_plan::plan::Plan;
@@ -180,7 +181,7 @@ fn duration(scenario: &OpenScenario) -> Result<Duration, Problem> {
     let plan = calm_plan(&programs, scenario)?;
     let key = format!("{plan:?} {:?}", inputs::images(&programs.settings));
     let known = KNOWN.lock().unwrap_or_else(PoisonError::into_inner).get(&key).cloned();
-    let found = known.unwrap_or_else(|| boot(&programs, plan));
+    let found = known.unwrap_or_else(|| EndlessTurns::settle(|| boot(&programs, plan.clone())));
     KNOWN.lock().unwrap_or_else(PoisonError::into_inner).insert(key, found.clone());
     found
 }

@@ -35,6 +35,7 @@ use stormglass_subject::{
 
 use super::client_death::keep_clients_alive;
 use super::programs::Programs;
+use super::rewinding::RewindingSystem;
 use super::{inputs, set_up, vocabulary};
 use crate::requirement::{PLATFORM, Requirement};
 use crate::system::checks::monitors::LIMITS;
@@ -196,7 +197,7 @@ impl AnySystem for WithRealFiles {
         bug: Option<&str>,
     ) -> Result<Arc<dyn ConfiguredSystem>, Problem> {
         let with_place = |problem| SystemSettings::read(params).err().unwrap_or(problem);
-        self.0.configure(params, bug).map_err(with_place)
+        Ok(Arc::new(RewindingSystem(self.0.configure(params, bug).map_err(with_place)?)))
     }
 
     fn detail<'r>(&self, record: &'r Record) -> Detail<'r> {

@@ -9,6 +9,7 @@ use stormglass_core::cluster::Cluster;
 use stormglass_core::id::NodeId;
 use stormglass_core::random::{CausalId, Draws, Purpose, Seed};
 use stormglass_core::time::Duration;
+use stormglass_linux::internal::EndlessTurns;
 use stormglass_linux::{Command, Config, Exit, Listings, Notice, Obstacle, Stream};
 use stormglass_plan::problem::Problem;
 
@@ -30,6 +31,33 @@ pub struct Execution {
     command: Command,
     member: Member,
     most: Duration,
+}
+
+/// The surroundings of all attempts of one run. Each attempt begins like the one before, so it gets the same input, and prints only what is new.
+struct Repeating<'s> {
+    outside: &'s mut dyn Surroundings,
+    /// How many pieces of output all attempts have printed, and how many the present one has had.
+    printed: u64,
+    position: u64,
+    input: Option<Vec<u8>>,
+}
+
+impl Surroundings for Repeating<'_> {
+    fn print(&mut self, is_error: bool, bytes: &[u8]) {
+        self.position += 1;
+        if self.position > self.printed {
+            self.printed = self.position;
+            self.outside.print(is_error, bytes);
+        }
+    }
+
+    fn input(&mut self) -> Vec<u8> {
+        self.input.get_or_insert_with(|| self.outside.input()).clone()
+    }
+
+    fn is_cancelled(&self) -> bool {
+        self.outside.is_cancelled()
+    }
 }
 
 impl Execution {
@@ -60,6 +88,14 @@ impl Execution {
 
     /// Runs the command until its first process ends.
     pub fn run(&self, seed: u64, outside: &mut dyn Surroundings) -> Ending {
+        let mut outside = Repeating { outside, printed: 0, position: 0, input: None };
+        EndlessTurns::settle(|| {
+            outside.position = 0;
+            self.attempt(seed, &mut outside)
+        })
+    }
+
+    fn attempt(&self, seed: u64, outside: &mut dyn Surroundings) -> Ending {
         let (mut refused, mut log) = (Vec::new(), Log::default());
         // Many programs take their random numbers from the clock.
         let fraction =

@@ -77,6 +77,9 @@ pub(super) fn write(mut run: Run, out: &mut dyn Write) -> Result<usize, String> 
     while run.step() {
         run.simulation.take_events().iter().for_each(|record| locked().note_loss(record));
     }
+    if run.rewinding().start_again_if_failed() {
+        return write(run, out);
+    }
     write_blocks(names, &locked().packets, out).map_err(|error| error.source().unwrap_or(&error).to_string())
 }
 
