@@ -27,7 +27,7 @@ const LIMITS: &str = "threads = 4096\nmemory = 8192\noutput = 1024\nfiles = 4096
 /// writes to files is dropped. Its output and its exit status are passed on; the status is 3 if it hangs or exceeds a limit.
 #[derive(Debug, Args)]
 pub(crate) struct Exec {
-    /// The seed, which decides the order of threads and all random numbers [default: 0]
+    /// The seed, which decides the order and the delays of threads, and all random numbers [default: 0]
     #[arg(long, value_name = "N", value_parser = number::<u64>())]
     seed: Option<u64>,
     /// Try this number of seeds, or a range such as 100..200, and show the first one that fails
@@ -56,6 +56,9 @@ pub(crate) struct Exec {
     /// Change a limit: threads=4096, memory=8192, output=1024 or files=4096 (in MiB), computing=60s
     #[arg(long = "limit", value_name = "NAME=VALUE")]
     limits: Vec<String>,
+    /// Do not delay or preempt threads, as all seeds except 0 otherwise do
+    #[arg(long)]
+    no_delays: bool,
     /// Print every system call to standard error
     #[arg(long)]
     calls: bool,
@@ -103,6 +106,9 @@ impl Exec {
             let help = problem.help.map(|help| format!("; {}", help.replace("`packages`", "`--package`")));
             UsageError::new(problem.message + &help.unwrap_or_default())
         })?;
+        if !self.no_delays {
+            execution.delay_threads();
+        }
         if self.calls {
             execution.trace_calls();
         }
@@ -240,6 +246,7 @@ impl Exec {
         let options = listed.chain(changed).chain(self.date.iter().map(|date| ("--date", date)));
         let words = options
             .flat_map(|(option, value)| [option, value])
+            .chain(self.no_delays.then_some("--no-delays"))
             .chain(["--"])
             .chain(self.command.iter().map(String::as_str));
         format!("{} exec --seed {seed} {}", app.called(), shlex::try_join(words).unwrap_or_default())

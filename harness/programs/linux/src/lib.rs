@@ -54,6 +54,6 @@ pub use stormglass_tracer::arch::{
 #[doc(hidden)]
 pub mod internal {
     pub use crate::calls::reference_page;
-    pub use crate::machine::disturbing::{awaits_syncs, connections_with};
+    pub use crate::machine::disturbing::{awaits_syncs, connections_with, start_jitter};
     pub use crate::scheduler::endless_turns::EndlessTurns;
 }

@@ -80,6 +80,7 @@ impl Machine {
             report: Report::default(),
             short_io: Default::default(),
             preempting: Default::default(),
+            jitter: None,
             busy_waits: Default::default(),
             seen: crate::coverage::Seen::new(config.host.reached.clone()),
             activity: 0,

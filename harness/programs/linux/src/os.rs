@@ -36,6 +36,7 @@ pub(crate) struct Os {
     pub(crate) short_io: crate::calls::ShortIo,
     pub(crate) preempting: crate::scheduler::preemption::Preempting,
     pub(crate) busy_waits: crate::scheduler::busy_waits::BusyWaits,
+    pub(crate) jitter: Option<crate::scheduler::jitter::Jitter>,
     pub(crate) seen: crate::coverage::Seen,
     /// Counts everything that may have made a file ready. While it stays the same, the scheduler need not look at files again.
     pub(crate) activity: u64,

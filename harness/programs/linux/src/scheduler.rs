@@ -6,6 +6,7 @@
 
 pub(crate) mod busy_waits;
 pub(crate) mod endless_turns;
+pub(crate) mod jitter;
 mod polling;
 pub(crate) mod preemption;
 
@@ -119,6 +120,7 @@ impl Scheduler {
 
     fn take_turn(&mut self, os: &mut Os, id: Id) -> Result<(), Failure> {
         match std::mem::replace(&mut os.tasks.thread_mut(id).state, State::Ready) {
+            State::Ready if jitter::stalls(os, id) => Ok(()),
             State::Calling(pending) => {
                 calls::execute(os, id, pending)?;
                 os.check_limits()

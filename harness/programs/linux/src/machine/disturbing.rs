@@ -7,7 +7,7 @@ use stormglass_core::system::Preemption;
 
 use super::Machine;
 use crate::interface::Host;
-use crate::scheduler::preemption;
+use crate::scheduler::{jitter, preemption};
 
 impl Machine {
     /// From now on, this share of the reads and writes of connections is short, and this share of waits is interrupted.
@@ -26,6 +26,12 @@ impl Machine {
         self.advance(host);
         preemption::set(&mut self.os, fault);
     }
+}
+
+/// From now on, threads are stalled and preempted as on a busy computer. The random numbers of the host decide how.
+pub fn start_jitter(machine: &mut Machine, host: &mut Host<'_>) {
+    machine.advance(host);
+    jitter::start(&mut machine.os);
 }
 
 /// Whether a sync that a program has begun is still in progress. A killed process does not end before it.

@@ -13,6 +13,7 @@ use stormglass_core::system::Preemption;
 use stormglass_core::time::Duration;
 use stormglass_tracer::{Module, Purpose};
 
+use super::jitter;
 use crate::clock::{MILLISECOND, Nanos};
 use crate::fs::Ino;
 use crate::interface::{Failure, Notice};
@@ -129,6 +130,7 @@ fn choose(
 
 /// A thread has stopped at the breakpoint with this address. It `has_rivals` if another thread is ready.
 pub(super) fn stopped(os: &mut Os, id: Id, address: u64, has_rivals: bool) -> Result<(), Failure> {
+    let is_holding = holds_any(os);
     let (program, state) = (os.tasks.process_of(id).program.file, &mut os.preempting);
     let Some(Preemption { hold, place: only, .. }) = state.fault else { return Ok(()) };
     let place = state.places.entry((program, address)).or_default();
@@ -138,22 +140,32 @@ pub(super) fn stopped(os: &mut Os, id: Id, address: u64, has_rivals: bool) -> Re
         os.tasks.thread(id).real.remove_breakpoints(&[address], Purpose::Preemption)?;
     }
     os.report.digest_word(u64::from(place.number) << 32 | id as u64);
-    if hold.is_zero() && !has_rivals
-        || os.tasks.threads.values().any(|thread| matches!(thread.state, State::Held(_)))
-    {
+    if hold.is_zero() && !has_rivals || is_holding {
         return Ok(());
     }
     place.chances += 1;
     if os.draws.below(place.chances) < SURE_HOLDS {
         let span = if only.is_some() { hold } else { hold / 100 * os.draws.between(1, 100) };
         let number = place.number;
-        let text = describe(os, id, span);
-        os.report.notices.push(Notice::Preempted(number, span, text));
-        if !span.is_zero() {
-            os.tasks.thread_mut(id).state = State::Held(os.clock.after(span.as_nanos() as Nanos));
+        // A hold beyond the allowance is a plain switch of threads, which is not worth a report.
+        if jitter::grant(os, span) == span {
+            self::hold(os, id, number, span);
         }
     }
     Ok(())
+}
+
+pub(super) fn holds_any(os: &Os) -> bool {
+    os.tasks.threads.values().any(|thread| matches!(thread.state, State::Held(_)))
+}
+
+/// Holds a thread back, and reports that with the number of its place.
+pub(super) fn hold(os: &mut Os, id: Id, number: u32, span: Duration) {
+    let text = describe(os, id, span);
+    os.report.notices.push(Notice::Preempted(number, span, text));
+    if !span.is_zero() {
+        os.tasks.thread_mut(id).state = State::Held(os.clock.after(span.as_nanos() as Nanos));
+    }
 }
 
 /// `thread 102 of store for 15ms in put ← serve`.

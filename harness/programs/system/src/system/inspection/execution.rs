@@ -1,6 +1,6 @@
 //! One command that runs without a scenario, in the working directory.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, VecDeque};
 use std::env;
 use std::sync::Arc;
 
@@ -9,7 +9,7 @@ use stormglass_core::cluster::Cluster;
 use stormglass_core::id::NodeId;
 use stormglass_core::random::{CausalId, Draws, Purpose, Seed};
 use stormglass_core::time::Duration;
-use stormglass_linux::internal::EndlessTurns;
+use stormglass_linux::internal::{EndlessTurns, start_jitter};
 use stormglass_linux::{Command, Config, Exit, Listings, Notice, Obstacle, Stream};
 use stormglass_plan::problem::Problem;
 
@@ -24,6 +24,8 @@ use crate::system::software::lookup::PROJECT;
 /// A report names at most this many threads that wait, and this many functions of each.
 const THREADS_MAX: usize = 10;
 const FUNCTIONS_MAX: usize = 12;
+/// It also names this many of the last delays of threads.
+const DELAYS_MAX: usize = 5;
 
 /// One command that runs without a scenario.
 pub struct Execution {
@@ -31,6 +33,7 @@ pub struct Execution {
     command: Command,
     member: Member,
     most: Duration,
+    delays_threads: bool,
 }
 
 /// The surroundings of all attempts of one run. Each attempt begins like the one before, so it gets the same input, and prints only what is new.
@@ -60,6 +63,34 @@ impl Surroundings for Repeating<'_> {
     }
 }
 
+/// The delays of threads in a run.
+#[derive(Default)]
+struct Delays {
+    count: u64,
+    last: VecDeque<String>,
+}
+
+impl Delays {
+    fn push(&mut self, text: String) {
+        self.count += 1;
+        self.last.push_back(text);
+        if self.last.len() > DELAYS_MAX {
+            self.last.pop_front();
+        }
+    }
+
+    fn hint(self) -> Option<String> {
+        let heading = match self.count {
+            0 => return None,
+            count if count > DELAYS_MAX as u64 => {
+                format!("this seed has delayed threads {count} times, last")
+            }
+            _ => "this seed has delayed".to_owned(),
+        };
+        Some(self.last.iter().fold(heading + ":", |text, delay| text + "\n  " + delay))
+    }
+}
+
 impl Execution {
     /// `params` have one group, whose command is only the program. `arguments` and `env` have no placeholders.
     pub fn new(
@@ -83,7 +114,7 @@ impl Execution {
         command.environment.extend(env);
         command.arguments.extend_from_slice(arguments);
         (command.folder, command.has_input) = (PROJECT.to_owned(), true);
-        Ok(Execution { config, command, member, most })
+        Ok(Execution { config, command, member, most, delays_threads: false })
     }
 
     /// Runs the command until its first process ends.
@@ -116,7 +147,10 @@ impl Execution {
                 machine.write_file_with(&file.path, &file.bytes, file.permissions, host)
             });
         }
-        let mut has_input = true;
+        if self.delays_threads && seed != 0 {
+            sandbox.with(start_jitter);
+        }
+        let (mut has_input, mut delays) = (true, Delays::default());
         let result = sandbox.run(&self.command, self.most, &mut |machine, job, notices| {
             for notice in notices {
                 match notice {
@@ -131,6 +165,7 @@ impl Execution {
                         machine.close_input(job);
                     }
                     Notice::Refused(what) => refused.push(what),
+                    Notice::Preempted(_, _, text) => delays.push(text),
                     Notice::Stack(stack) => log.stack = Some(stack),
                     Notice::Call(call) => outside.print(true, format!("{call}\n").as_bytes()),
                     _ => {}
@@ -166,10 +201,16 @@ impl Execution {
                     .iter()
                     .cloned()
                     .chain(log.hints(obstacles.collect(), Cures::Options))
+                    .chain(delays.hint())
                     .collect(),
                 digest: machine.digest(),
             }
         })
+    }
+
+    /// From now on, each seed except 0 also stalls and preempts threads.
+    pub const fn delay_threads(&mut self) {
+        self.delays_threads = true;
     }
 
     /// From now on, each system call is a line of standard error.
