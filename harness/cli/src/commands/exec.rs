@@ -1,5 +1,7 @@
 //! `exec`: one command in the simulation, without a scenario.
 
+mod cargo;
+
 use std::collections::BTreeMap;
 use std::io::{self, IsTerminal, Read, Write};
 use std::ops::Range;
@@ -17,6 +19,7 @@ use crate::args::{Jobs, number, seeds};
 use crate::exit::{ExitStatus, PASSED_ON, UsageError};
 use crate::output::{not_printed, notice};
 use crate::stop::{self, Stoppable};
+use cargo::CargoRun;
 
 /// Test suites need more than the nodes of a scenario.
 const LIMITS: &str = "threads = 4096\nmemory = 8192\noutput = 1024\nfiles = 4096\ncomputing = '60s'";
@@ -25,6 +28,8 @@ const LIMITS: &str = "threads = 4096\nmemory = 8192\noutput = 1024\nfiles = 4096
 ///
 /// The command sees the working directory as /project and starts there. It has virtual time, no network, and no variable of yours. What it
 /// writes to files is dropped. Its output and its exit status are passed on; the status is 3 if it hangs or exceeds a limit.
+///
+/// As the runner of Cargo or nextest, it also passes on their variables, and keeps the real paths of the workspace.
 #[derive(Debug, Args)]
 pub(crate) struct Exec {
     /// The seed, which decides the order and the delays of threads, and all random numbers [default: 0]
@@ -70,6 +75,16 @@ pub(crate) struct Exec {
 /// What one run prints: whether it is for standard error, and the bytes.
 type Printed = Vec<(bool, Vec<u8>)>;
 
+/// The result of a search.
+#[derive(Default)]
+struct Searched {
+    /// The smallest seed that fails.
+    failure: Option<(u64, Ending, Printed)>,
+    /// What the first seed prints if it succeeds.
+    first: Printed,
+    refused: Vec<String>,
+}
+
 /// The world of one run.
 struct Terminal<'t> {
     print: &'t mut dyn FnMut(bool, &[u8]) -> bool,
@@ -100,12 +115,17 @@ impl Surroundings for Terminal<'_> {
 
 impl Exec {
     pub(crate) fn execute(&self, app: &App, out: &mut dyn Write) -> Result<ExitStatus, UsageError> {
-        let env = self.variables()?;
+        let mut env = self.variables()?;
+        let cargo = CargoRun::recognize(&self.command[0], &env);
+        env.extend(cargo.iter().flat_map(|cargo| cargo.variables.clone()));
         let execution = Execution::new(&self.params(&env)?, &self.command[1..], env, self.most);
         let mut execution = execution.map_err(|problem| {
             let help = problem.help.map(|help| format!("; {}", help.replace("`packages`", "`--package`")));
             UsageError::new(problem.message + &help.unwrap_or_default())
         })?;
+        if let Some(cargo) = &cargo {
+            execution.keep_paths(&cargo.folders, &cargo.program);
+        }
         if !self.no_delays {
             execution.delay_threads();
         }
@@ -114,25 +134,25 @@ impl Exec {
         }
         let (input, mut print) =
             (OnceLock::new(), |is_error, bytes: &[u8]| print(out, is_error, bytes).is_ok());
-        let Some(seeds) = self.seeds.clone() else {
+        let lists_tests = cargo.is_some() && self.command.iter().any(|word| word == "--list");
+        let Some(seeds) = self.seeds.clone().filter(|_| !lists_tests) else {
             let terminal =
                 &mut Terminal { print: &mut print, is_needed: &|| true, input: &input, is_closed: false };
             return Ok(conclude(&execution.run(self.seed.unwrap_or(0), terminal)));
         };
         let task = stop::stoppable();
-        let (found, refused) = self.search(&execution, &seeds, &input, &task);
-        let Some((seed, ending, printed)) = found.filter(|_| !task.requested()) else {
+        let Searched { failure, first, refused } = self.search(&execution, &seeds, &input, &task);
+        let Some((seed, ending, printed)) = failure.filter(|_| !task.requested()) else {
             let status = if task.requested() { Err("the search was stopped".to_owned()) } else { Ok(0) };
             if status.is_ok() {
+                // The results of tests are worth seeing also when they pass.
+                cargo.map_or(Ok(()), |_| print_all(out, &first))?;
                 notice(&format!("the command succeeds with all {} seeds", seeds.end - seeds.start));
             }
             return Ok(conclude(&Ending { status, refused, hints: Vec::new(), digest: 0 }));
         };
         drop(task);
-        printed
-            .iter()
-            .try_for_each(|(is_error, bytes)| self::print(out, *is_error, bytes))
-            .map_err(|error| not_printed(&error))?;
+        print_all(out, &printed)?;
         let status = conclude(&ending);
         let again = execution.run(
             seed,
@@ -143,20 +163,19 @@ impl Exec {
                 "warning: a second run of this seed differs; a file that the command reads may have changed",
             );
         }
-        notice(&format!("seed {seed} fails; to repeat it: {}", self.line_for(seed, app)));
+        notice(&format!("seed {seed} fails; to repeat it: {}", self.line_for(seed, cargo.as_ref(), app)));
         Ok(status)
     }
 
-    /// Returns the smallest seed that fails, and all that was refused.
     fn search(
         &self,
         execution: &Execution,
         seeds: &Range<u64>,
         input: &OnceLock<Vec<u8>>,
         task: &Stoppable,
-    ) -> (Option<(u64, Ending, Printed)>, Vec<String>) {
+    ) -> Searched {
         let (next, end, results) =
-            (AtomicU64::new(seeds.start), AtomicU64::new(seeds.end), Mutex::new((Vec::new(), Vec::new())));
+            (AtomicU64::new(seeds.start), AtomicU64::new(seeds.end), Mutex::new(Searched::default()));
         let work = || loop {
             let (seed, mut printed) = (next.fetch_add(1, Ordering::Relaxed), Printed::new());
             let is_needed = || seed < end.load(Ordering::Relaxed) && !task.requested();
@@ -170,17 +189,18 @@ impl Exec {
             let ending =
                 execution.run(seed, &mut Terminal { print, is_needed: &is_needed, input, is_closed: false });
             let Ok(mut results) = results.lock() else { return };
-            results.1.extend(ending.refused.iter().cloned());
-            if ending.status != Ok(0) {
-                end.fetch_min(seed, Ordering::Relaxed);
-                results.0.push((seed, ending, printed));
+            results.refused.extend(ending.refused.iter().cloned());
+            if ending.status != Ok(0) && seed < end.fetch_min(seed, Ordering::Relaxed) {
+                results.failure = Some((seed, ending, printed));
+            } else if seed == seeds.start {
+                results.first = printed;
             }
         };
         thread::scope(|scope| (0..self.jobs.get()).for_each(|_| drop(scope.spawn(work))));
-        let (failures, mut refused) = results.into_inner().unwrap_or_default();
-        refused.sort();
-        refused.dedup();
-        (failures.into_iter().min_by_key(|(seed, ..)| *seed), refused)
+        let mut results = results.into_inner().unwrap_or_default();
+        results.refused.sort();
+        results.refused.dedup();
+        results
     }
 
     fn variables(&self) -> Result<BTreeMap<String, String>, UsageError> {
@@ -229,7 +249,7 @@ impl Exec {
     }
 
     /// The command line that runs one seed.
-    fn line_for(&self, seed: u64, app: &App) -> String {
+    fn line_for(&self, seed: u64, cargo: Option<&CargoRun>, app: &App) -> String {
         let (cores, most) = (self.cores.to_string(), self.most.to_string());
         let changed = [
             ("--user", &self.user, "user"),
@@ -240,7 +260,9 @@ impl Exec {
             .into_iter()
             .filter(|(_, value, usual)| value != usual)
             .map(|(option, value, _)| (option, value));
-        let lists = [("--package", &self.packages), ("--env", &self.env), ("--limit", &self.limits)];
+        let of_cargo = cargo.iter().flat_map(|cargo| &cargo.variables);
+        let env = of_cargo.map(|(name, value)| format!("{name}={value}")).chain(self.env.clone()).collect();
+        let lists = [("--package", &self.packages), ("--env", &env), ("--limit", &self.limits)];
         let listed =
             lists.into_iter().flat_map(|(option, values)| values.iter().map(move |value| (option, value)));
         let options = listed.chain(changed).chain(self.date.iter().map(|date| ("--date", date)));
@@ -249,8 +271,20 @@ impl Exec {
             .chain(self.no_delays.then_some("--no-delays"))
             .chain(["--"])
             .chain(self.command.iter().map(String::as_str));
-        format!("{} exec --seed {seed} {}", app.called(), shlex::try_join(words).unwrap_or_default())
+        let line =
+            format!("{} exec --seed {seed} {}", app.called(), shlex::try_join(words).unwrap_or_default());
+        // Cargo starts a test in the folder of its package, and not where the user is.
+        let folder = cargo.and_then(|_| std::env::current_dir().ok());
+        match folder.and_then(|folder| Some(shlex::try_quote(folder.to_str()?).ok()?.into_owned())) {
+            Some(folder) => format!("(cd {folder} && {line})"),
+            None => line,
+        }
     }
+}
+
+fn print_all(out: &mut dyn Write, printed: &Printed) -> Result<(), UsageError> {
+    let result = printed.iter().try_for_each(|(is_error, bytes)| print(out, *is_error, bytes));
+    result.map_err(|error| not_printed(&error))
 }
 
 pub(super) fn print(out: &mut dyn Write, is_error: bool, bytes: &[u8]) -> io::Result<()> {

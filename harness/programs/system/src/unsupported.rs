@@ -85,6 +85,8 @@ impl Execution {
 
     pub const fn trace_calls(&mut self) {}
 
+    pub const fn keep_paths(&mut self, _: &[std::path::PathBuf], _: &Path) {}
+
     pub const fn delay_threads(&mut self) {}
 
     pub fn run(&self, _: u64, _: &mut dyn Surroundings) -> Ending {

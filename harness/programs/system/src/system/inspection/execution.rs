@@ -2,6 +2,7 @@
 
 use std::collections::{BTreeMap, VecDeque};
 use std::env;
+use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
 use stormglass_core::behaviours::Behaviours;
@@ -208,6 +209,26 @@ impl Execution {
         })
     }
 
+    /// Shows real folders at their own paths, and lets the command start in the real path of the working directory. A `program` in
+    /// these folders keeps its path too.
+    pub fn keep_paths(&mut self, folders: &[PathBuf], program: &Path) {
+        let own = env::current_dir().ok();
+        // A mount hides what lies below it, so outer folders come first, and none may replace a folder such as `/tmp`.
+        let mut shown: Vec<_> = folders.iter().chain(&own).filter(|it| can_be_shown(it)).collect();
+        shown.sort();
+        shown.dedup_by(|inner, outer| inner.starts_with(outer));
+        let is_shown = |path: &Path| shown.iter().any(|folder| path.starts_with(folder));
+        self.config.mounts.retain(|(at, _)| at == PROJECT || !is_shown(Path::new(at)));
+        self.config.mounts.extend(shown.iter().map(|&real| (real.display().to_string(), real.clone())));
+        if let Some(own) = own.as_ref().filter(|own| is_shown(own)) {
+            self.command.folder = own.display().to_string();
+        }
+        if is_shown(program) {
+            self.command.path = program.display().to_string();
+            self.command.arguments[0].clone_from(&self.command.path);
+        }
+    }
+
     /// From now on, each seed except 0 also stalls and preempts threads.
     pub const fn delay_threads(&mut self) {
         self.delays_threads = true;
@@ -217,4 +238,10 @@ impl Execution {
     pub const fn trace_calls(&mut self) {
         self.config.traces_calls = true;
     }
+}
+
+/// Whether a real folder can be mounted at its own path without hiding one that every host has.
+fn can_be_shown(folder: &Path) -> bool {
+    let depth = folder.components().count();
+    depth > 2 || depth == 2 && stormglass_linux::is_visible(folder) && folder != Path::new(PROJECT)
 }
