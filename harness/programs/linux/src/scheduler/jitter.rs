@@ -22,6 +22,8 @@ const MOST_QUARTERINGS: u64 = 4;
 /// A run stalls one turn in 2 to the power of at most this, or uses one in so many of the places of preemption.
 const RAREST_STALLS: u64 = 9;
 const RAREST_PLACES: u64 = 6;
+/// A thread that has just started or woken is this much more likely to stall, because it must first get a core.
+const FRESH_WEIGHT: u64 = 16;
 
 /// How the threads of a host are delayed.
 #[derive(Clone, Copy, Debug)]
@@ -38,7 +40,7 @@ pub(crate) struct Jitter {
 pub(crate) fn start(os: &mut Os) {
     let draws = &mut os.draws;
     let (kind, longest) = (draws.below(3), ALLOWANCE >> (2 * draws.between(0, MOST_QUARTERINGS)));
-    let stall_odds = (kind != 0).then(|| 1 << draws.between(1, RAREST_STALLS));
+    let stall_odds = (kind != 0).then(|| 1 << draws.between(3, RAREST_STALLS));
     let fault = (kind != 1).then(|| draw_preemption(draws, longest));
     os.jitter = Some(Jitter { stall_odds, longest, left: ALLOWANCE, at: os.clock.now });
     preemption::set(os, fault);
@@ -56,6 +58,7 @@ fn draw_preemption(draws: &mut Draws, longest: Nanos) -> Preemption {
 /// A thread is about to compute. Returns whether it is held back instead.
 pub(super) fn stalls(os: &mut Os, id: Id) -> bool {
     let Some(Jitter { stall_odds: Some(odds), longest, .. }) = os.jitter else { return false };
+    let odds = if os.tasks.thread(id).polling.is_fresh() { (odds / FRESH_WEIGHT).max(2) } else { odds };
     if os.tasks.threads.len() < 2 || os.draws.below(odds) != 0 || preemption::holds_any(os) {
         return false;
     }

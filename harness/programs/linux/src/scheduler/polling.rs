@@ -26,6 +26,13 @@ pub(crate) struct Polling {
     pub(super) waiting: Option<super::busy_waits::Waiting>,
 }
 
+impl Polling {
+    /// Whether the thread is new, or its last call was progress.
+    pub(super) const fn is_fresh(&self) -> bool {
+        self.calls == 0
+    }
+}
+
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Turn {
     /// It has transferred bytes, or has waited.
