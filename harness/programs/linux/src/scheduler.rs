@@ -155,7 +155,7 @@ impl Scheduler {
             Ok(Stop::Call(number, arguments)) => {
                 let thread = os.tasks.thread_mut(id);
                 (thread.state, thread.polling.ticks) = (State::Calling(Pending::new(number, arguments)), 0);
-                thread.polling.waiting = None;
+                (thread.polling.waiting, thread.polling.suspected) = (None, 0);
             }
             Ok(Stop::Fault(fault)) => signals::raise_fault(os, id, fault),
             Ok(Stop::Yield) if let Some(address) = os.tasks.thread(id).real.busy_wait() => {

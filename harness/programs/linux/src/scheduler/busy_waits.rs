@@ -2,19 +2,18 @@
 //!
 //! An [endless turn](super::endless_turns) gets a breakpoint in its loop. The thread then computes in slices of a fixed number of visits,
 //! and rests in between, until it makes a call. The breakpoint stays for later waits in the same loop. These are only suspected, because
-//! ordinary work may use the same code. So they rest as little as a thread that polls, and the breakpoint lasts only for so many visits.
+//! ordinary work may use the same code. So their rests are short, and the breakpoint lasts only for a while.
 
 use std::collections::BTreeMap;
 
 use stormglass_tracer::{Stop, Survey};
 
 use super::endless_turns::{Evidence, TurnId};
-use super::{Turn, note_turn};
-use crate::clock::Nanos;
+use crate::clock::{MICROSECOND, MILLISECOND, Nanos};
 use crate::interface::Failure;
 use crate::os::Os;
 use crate::tasks::stacks::Loop;
-use crate::tasks::{Id, State, signals};
+use crate::tasks::{Id, State};
 
 /// A loop without a proof is followed for one single step for each of these nanoseconds of the limit on computing, up to a number.
 const NANOS_PER_STEP: u64 = 25_000;
@@ -26,9 +25,12 @@ const MOST_SURVEYS_IN_A_ROW: u32 = 2;
 const LONGEST_SLICE: u32 = 256;
 /// A slice ends up to this many instructions after the breakpoint, so that the thread does not always hold the same locks.
 const MOST_FURTHER_STEPS: u64 = 64;
-/// A breakpoint lasts for this many suspected visits. Each further one of its process lasts twice as long, up to a number of doublings.
-const VISITS: u32 = 8_192;
-const MOST_DOUBLINGS: u32 = 4;
+/// The rest after a suspected visit grows by the first time with each visit since the last call, up to the second.
+const SUSPECTED_REST: (Nanos, Nanos) = (8 * MICROSECOND, MILLISECOND);
+/// A breakpoint lasts for this many suspected visits. Without a proof it may be in an interpreter, so its rests are limited too: to
+/// this time for the first loop of a process, and to four times more for each further one.
+const MOST_VISITS: u32 = 16_384;
+const FIRST_RESTS: Nanos = 125 * MILLISECOND;
 
 /// The busy waits of the processes of a host.
 #[derive(Clone, Debug, Default)]
@@ -36,10 +38,10 @@ pub(crate) struct BusyWaits(BTreeMap<Id, Found>);
 
 #[derive(Clone, Debug, Default)]
 struct Found {
-    turns: u32,
     surveys: u32,
-    /// The suspected visits since the last endless turn.
+    /// The suspected visits since the last endless turn, and the sum of their rests.
     visits: u32,
+    rested: Nanos,
 }
 
 /// The state of a thread from an endless turn to its next call.
@@ -57,7 +59,7 @@ pub(super) fn prepare(os: &mut Os, id: Id) -> Result<Option<Stop>, Failure> {
     let Some(evidence) = TurnId::of(os, id).evidence() else { return Ok(None) };
     let (thread, surveys) = (os.tasks.thread_mut(id), u32::from(evidence == Evidence::Limit));
     let found = os.busy_waits.0.entry(thread.process).or_default();
-    *found = Found { turns: found.turns + 1, surveys: found.surveys + surveys, visits: 0 };
+    *found = Found { surveys: found.surveys + surveys, ..Found::default() };
     let fresh = Waiting { since: os.clock.now, surveys: 0, slice: 1, visits: 0 };
     thread.polling.waiting.get_or_insert(fresh).surveys += surveys;
     let address = match evidence {
@@ -81,13 +83,14 @@ pub(super) fn can_interrupt(os: &Os, id: Id) -> bool {
 }
 
 /// The turn of a thread has reached the limit on computing. Asks for another attempt if anything could end its loop.
-pub(super) fn note_limit(os: &mut Os, id: Id) {
+pub(super) fn note_limit(os: &Os, id: Id) {
     let (thread, turn) = (os.tasks.thread(id), TurnId::of(os, id));
     let has_tried = thread.polling.waiting.is_some_and(|it| it.surveys >= MOST_SURVEYS_IN_A_ROW)
         || os.busy_waits.0.get(&thread.process).is_some_and(|it| it.surveys >= MOST_SURVEYS);
+    let signals = &os.tasks.process_of(id).signals;
     let is_alone = os.tasks.threads.len() == 1
-        && os.tasks.process_of(id).signals.processor_timers.is_empty()
-        && signals::fire_timers(os).is_none();
+        && signals.processor_timers.is_empty()
+        && signals.timers.values().all(|timer| timer.alarm.next.is_none());
     if !has_tried && !is_alone && can_interrupt(os, id) {
         turn.add(Evidence::Limit);
     }
@@ -107,16 +110,7 @@ pub(super) fn continues(os: &mut Os, id: Id) -> bool {
 pub(super) fn stopped(os: &mut Os, id: Id, address: u64) -> Result<(), Failure> {
     let thread = os.tasks.thread_mut(id);
     thread.polling.ticks = 0;
-    let Some(waiting) = &mut thread.polling.waiting else {
-        let found = os.busy_waits.0.entry(thread.process).or_default();
-        found.visits += 1;
-        if found.visits > VISITS << found.turns.saturating_sub(1).min(MOST_DOUBLINGS) {
-            thread.real.mark_busy_wait(address, false)?;
-        }
-        super::abort_sequence(thread);
-        note_turn(os, id, Turn::InVain);
-        return Ok(());
-    };
+    let Some(waiting) = &mut thread.polling.waiting else { return suspect(os, id, address) };
     let longest = if waiting.surveys > 0 { LONGEST_SLICE } else { 1 };
     (waiting.slice, waiting.visits) = ((waiting.slice * 2).min(longest), 0);
     let spun = os.clock.now - waiting.since;
@@ -126,9 +120,29 @@ pub(super) fn stopped(os: &mut Os, id: Id, address: u64) -> Result<(), Failure> 
         return Err(super::too_long(os, id, endless));
     }
     thread.real.step_on(os.draws.below(MOST_FURTHER_STEPS) as usize)?;
-    super::abort_sequence(thread);
-    let rest = super::rest_after(spun);
-    thread.state = State::Resting(os.clock.after(rest));
-    super::charge(os, id, rest);
+    rest(os, id, super::rest_after(spun));
     Ok(())
+}
+
+/// A thread has come to a breakpoint outside of an endless turn.
+fn suspect(os: &mut Os, id: Id, address: u64) -> Result<(), Failure> {
+    let thread = os.tasks.thread_mut(id);
+    thread.polling.suspected += 1;
+    let span = (thread.polling.suspected * SUSPECTED_REST.0).min(SUSPECTED_REST.1);
+    let found = os.busy_waits.0.entry(thread.process).or_default();
+    (found.visits, found.rested) = (found.visits + 1, found.rested + span);
+    if found.visits > MOST_VISITS
+        || found.surveys > 0 && found.rested > FIRST_RESTS << (2 * (found.surveys - 1))
+    {
+        thread.real.mark_busy_wait(address, false)?;
+    }
+    rest(os, id, span);
+    Ok(())
+}
+
+fn rest(os: &mut Os, id: Id, span: Nanos) {
+    let thread = os.tasks.thread_mut(id);
+    super::abort_sequence(thread);
+    thread.state = State::Resting(os.clock.after(span));
+    super::charge(os, id, span);
 }

@@ -23,6 +23,8 @@ pub(crate) struct Polling {
     calls: u32,
     /// The ticks since it last made a call, or clearly waited for another thread. Readings of the clock do not count as calls.
     pub(super) ticks: u64,
+    /// How often it has come to the breakpoint of a busy wait since its last call, outside of an endless turn.
+    pub(super) suspected: Nanos,
     pub(super) waiting: Option<super::busy_waits::Waiting>,
 }
 

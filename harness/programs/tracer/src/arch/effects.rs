@@ -39,6 +39,8 @@ pub(crate) struct Effects {
     pub(crate) steers: bool,
     /// Whether it uses registers other than the general ones.
     pub(crate) uses_vectors: bool,
+    /// The registers of which it needs at most the lowest byte, each with whether it reads that.
+    pub(crate) lowest_bytes: Vec<(Place, bool)>,
     pub(crate) counting: Option<Counting>,
 }
 
@@ -104,6 +106,14 @@ impl Effects {
                 register.size()
             };
             effects.add(place_of(register).map(|place| (place, size)), access);
+            let uses =
+                || info.used_registers().iter().filter(|it| place_of(it.register()) == place_of(register));
+            if uses().all(|it| {
+                is_lowest_byte(it.register()) || it.access() == OpAccess::Write && it.register().size() >= 4
+            }) {
+                let is_read = uses().any(|it| it.access() != OpAccess::Write);
+                effects.lowest_bytes.extend(place_of(register).map(|place| (place, is_read)));
+            }
         }
         for used in info.used_memory() {
             let address = used.virtual_address(0, |register, _, _| match register {
@@ -136,6 +146,10 @@ impl Effects {
             self.writes.extend(place);
         }
     }
+}
+
+fn is_lowest_byte(register: Register) -> bool {
+    register.is_gpr8() && ![Register::AH, Register::BH, Register::CH, Register::DH].contains(&register)
 }
 
 fn place_of(register: Register) -> Option<Place> {

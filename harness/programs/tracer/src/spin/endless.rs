@@ -63,8 +63,15 @@ fn never_steers(mut start: Varying, round: &[Effects]) -> bool {
 
 /// What varies after a round. `None` if it steers the round.
 fn after(mut varying: Varying, round: &[Effects]) -> Option<Varying> {
+    // Compilers put flags and booleans into the lowest byte of a register, and leave the rest of it as it was.
+    let mut fixed_bytes = BTreeSet::new();
     for (index, effects) in round.iter().enumerate() {
-        let varies = effects.reads.iter().flat_map(parts).any(|place| varying.places.contains(&place))
+        let lowest_byte = |place: &Place| effects.lowest_bytes.iter().find(|(register, _)| register == place);
+        let is_fixed = |place: &Place| {
+            !varying.places.contains(place)
+                || lowest_byte(place).is_some_and(|(_, is_read)| !is_read || fixed_bytes.contains(place))
+        };
+        let varies = !effects.reads.iter().flat_map(parts).all(|place| is_fixed(&place))
             || effects.flags_read & varying.flags != 0
             || effects.uses_vectors && varying.vectors;
         if varies && effects.steers || effects.addressing.iter().any(|it| varying.places.contains(it)) {
@@ -75,8 +82,16 @@ fn after(mut varying: Varying, round: &[Effects]) -> Option<Varying> {
             varying.flags |= effects.flags_written & !constant_flags(round, index);
             varying.vectors |= effects.uses_vectors;
         }
-        for place in effects.writes.iter().flat_map(parts) {
-            _ = if varies { varying.places.insert(place) } else { varying.places.remove(&place) };
+        for written @ (whole, size) in &effects.writes {
+            let is_byte = *size == 1 && lowest_byte(whole).is_some();
+            for place in parts(written) {
+                fixed_bytes.remove(&place);
+                _ = match (varies, is_byte) {
+                    (true, _) => varying.places.insert(place),
+                    (false, true) => fixed_bytes.insert(place),
+                    (false, false) => varying.places.remove(&place),
+                };
+            }
         }
     }
     Some(varying)
