@@ -117,10 +117,10 @@ servers-test $STORMGLASS_PACKAGES=packages:
     .ci/tools packages servers npm gdb tshark registry
     STORMGLASS_TOOLS="$PWD/target/tools" cargo test --workspace --test suite -- --ignored servers:: images:: boots:: maelstrom:: weak:: thin_workloads:: docs::the_guide_to_ kept_failures::quick_
 
-# Finds and minimizes a lost update in C, Rust and Go, and runs 500 seeds of each correct version.
+# Finds and minimizes a lost update in C, Rust and Go, and runs 500 seeds of each correct version. Also tests `exec` on flaky tests, and under nextest.
 [group('test')]
-races-test tests="races::":
-    .ci/tools go
+races-test tests="races:: exec::cargo::":
+    .ci/tools go cargo-nextest
     cargo test -q --workspace --test suite -- --ignored {{tests}}
 
 # Replays the kept failures of the real servers, which their pages describe. Each must still violate its check.

@@ -2,17 +2,52 @@
 
 #![cfg(all(target_os = "linux", target_arch = "x86_64"))]
 
+mod cargo;
+mod races;
+mod waits;
+
 use std::fs;
 use std::io::Write;
 use std::process::{Command, Stdio};
 
-use tempfile::tempdir;
+use tempfile::{TempDir, tempdir};
+
+const STORMGLASS: &str = env!("CARGO_BIN_EXE_stormglass");
+
+/// A folder with this C source, built as `program`.
+fn built(source: &str) -> TempDir {
+    let folder = tempdir().unwrap();
+    fs::write(folder.path().join("program.c"), source).unwrap();
+    let mut compiler = Command::new("cc");
+    compiler.args(["-O1", "-pthread", "-o", "program", "program.c"]).current_dir(&folder);
+    assert!(compiler.status().unwrap().success());
+    folder
+}
+
+/// The status of a command, its output and its errors.
+fn outcome(command: &mut Command) -> (i32, String, String) {
+    let output = command.output().unwrap();
+    let [out, errors] = [output.stdout, output.stderr].map(|bytes| String::from_utf8(bytes).unwrap());
+    (output.status.code().unwrap(), out, errors)
+}
+
+fn stormglass(folder: &TempDir, line: &str) -> (i32, String, String) {
+    outcome(Command::new(STORMGLASS).args(line.split(' ')).current_dir(folder))
+}
+
+/// Runs the line that a search has printed.
+fn repeat(folder: &TempDir, printed: &str) -> (i32, String, String) {
+    let line = printed.lines().find_map(|line| line.split_once("fails; to repeat it: ")).expect(printed).1;
+    let programs = std::path::Path::new(STORMGLASS).parent().unwrap().display();
+    let path = format!("{programs}:{}", std::env::var("PATH").unwrap());
+    outcome(Command::new("sh").args(["-c", line]).env_clear().env("PATH", path).current_dir(folder))
+}
 
 /// Runs a script with the input `in`. Returns its status, its output and its errors.
 fn exec(options: &str, script: &str) -> (i32, String, String) {
     let folder = tempdir().unwrap();
     fs::write(folder.path().join("file"), "real").unwrap();
-    let mut command = Command::new(env!("CARGO_BIN_EXE_stormglass"));
+    let mut command = Command::new(STORMGLASS);
     command
         .arg("exec")
         .args(options.split_whitespace())
