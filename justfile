@@ -117,9 +117,9 @@ servers-test $STORMGLASS_PACKAGES=packages:
     .ci/tools packages servers npm gdb tshark registry
     STORMGLASS_TOOLS="$PWD/target/tools" cargo test --workspace --test suite -- --ignored servers:: images:: boots:: maelstrom:: weak:: thin_workloads:: docs::the_guide_to_ kept_failures::quick_
 
-# Finds and minimizes a lost update in C, Rust and Go, and runs 500 seeds of each correct version. Also tests `exec` on flaky tests, and under nextest.
+# Finds and minimizes a lost update in C, Rust and Go, and runs 500 seeds of each correct version. Also tests `exec` on flaky tests and busy waits, and under nextest.
 [group('test')]
-races-test tests="races:: exec::cargo::":
+races-test tests="races:: exec::":
     .ci/tools go cargo-nextest
     cargo test -q --workspace --test suite -- --ignored {{tests}}
 

@@ -90,7 +90,7 @@ def steps(seeds: str, drills: range) -> list[Step]:
             "repeats/seeds",
             "cargo build -p stormglass-scenarios -p stormglass-store; cargo run -q -- run programs/storm --seeds 100",
         ),
-        Step("races/found", "just races-test 'races:: exec::cargo:: --skip the_correct_version'"),
+        Step("races/found", "just races-test 'races:: exec:: --skip the_correct_version'"),
         Step("races/correct", "just races-test races::the_correct_version"),
         Step("manual", "cargo test -q --workspace --test suite -- --ignored the_slow_commands_work"),
         # They use one folder.

@@ -40,8 +40,8 @@ fn a_search_finds_races_that_need_a_delay_or_a_preemption() {
 }
 
 #[test]
-#[ignore = "takes many runs: just long-test"]
-fn long_further_races_are_found_and_no_correct_version_is_accused() {
+#[ignore = "runs many real processes: just races-test"]
+fn further_races_are_found_and_no_correct_version_is_accused() {
     let folder = built(SOURCE);
     RACES[2..].iter().for_each(|race| assert_is_found(&folder, &format!("./program {race}")));
     RACES.iter().for_each(|race| assert_passes(&folder, "--seeds 100", &format!("./program {race} correct")));

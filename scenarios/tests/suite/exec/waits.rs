@@ -78,12 +78,18 @@ fn long_a_whole_run_repeats_and_only_an_older_plan_exceeds_the_limit() {
 
 #[test]
 #[ignore = "takes many runs: just long-test"]
-fn long_all_kinds_of_busy_waits_end() {
+fn long_a_wait_that_branches_on_its_state_ends_after_the_limit() {
+    assert_ends(&built(SOURCE), SHORT, "branches");
+}
+
+#[test]
+#[ignore = "computes for long: just races-test"]
+fn all_kinds_of_busy_waits_end() {
     let folder = built(SOURCE);
     for arguments in ["draws signal", "draws often", "draws-after-work", "multiplies", "holds-a-lock"] {
         assert_ends(&folder, "--seed 1", arguments);
     }
-    for arguments in ["branches", "branches signal", "branches often", "works-in-batches"] {
+    for arguments in ["branches signal", "branches often", "works-in-batches"] {
         assert_ends(&folder, SHORT, arguments);
     }
     assert_is_reported(&folder, "branches never");

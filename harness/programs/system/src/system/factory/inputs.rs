@@ -28,7 +28,7 @@ pub(crate) fn record(mut programs: Programs, plan: &mut Plan) {
     let opened = Arc::new(Mutex::new(named));
     programs.opened = Some(opened.clone());
     EndlessTurns::settle(|| {
-        drop(MonitoredRun::new(&programs, &Arc::new(plan.clone()), Tracing::Off).finish())
+        drop(MonitoredRun::new(&programs, &Arc::new(plan.clone()), Tracing::Off).finish());
     });
     let opened = opened.lock().unwrap_or_else(PoisonError::into_inner);
     let images = images(&settings);
