@@ -54,7 +54,8 @@ pub use stormglass_tracer::arch::{
 #[doc(hidden)]
 pub mod internal {
     pub use crate::calls::reference_page;
-    pub use crate::machine::disturbing::{awaits_syncs, connections_with};
+    pub use crate::machine::disturbing::{awaits_syncs, connections_with, start_jitter};
     pub use crate::machine::scripting::{answer, finish_syncs};
+    pub use crate::scheduler::endless_turns::EndlessTurns;
     pub use stormglass_tracer::arch::{CHANNEL, asker};
 }

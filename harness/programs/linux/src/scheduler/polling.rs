@@ -23,6 +23,16 @@ pub(crate) struct Polling {
     calls: u32,
     /// The ticks since it last made a call, or clearly waited for another thread. Readings of the clock do not count as calls.
     pub(super) ticks: u64,
+    /// How often it has come to the breakpoint of a busy wait since its last call, outside of an endless turn.
+    pub(super) suspected: Nanos,
+    pub(super) waiting: Option<super::busy_waits::Waiting>,
+}
+
+impl Polling {
+    /// Whether the thread is new, or its last call was progress.
+    pub(super) const fn is_fresh(&self) -> bool {
+        self.calls == 0
+    }
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

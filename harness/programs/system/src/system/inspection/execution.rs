@@ -1,7 +1,8 @@
 //! One command that runs without a scenario, in the working directory.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, VecDeque};
 use std::env;
+use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
 use stormglass_core::behaviours::Behaviours;
@@ -9,6 +10,7 @@ use stormglass_core::cluster::Cluster;
 use stormglass_core::id::NodeId;
 use stormglass_core::random::{CausalId, Draws, Purpose, Seed};
 use stormglass_core::time::Duration;
+use stormglass_linux::internal::{EndlessTurns, start_jitter};
 use stormglass_linux::{Command, Config, Exit, Listings, Notice, Obstacle, Stream};
 use stormglass_plan::problem::Problem;
 
@@ -23,6 +25,8 @@ use crate::system::software::lookup::PROJECT;
 /// A report names at most this many threads that wait, and this many functions of each.
 const THREADS_MAX: usize = 10;
 const FUNCTIONS_MAX: usize = 12;
+/// It also names this many of the last delays of threads.
+const DELAYS_MAX: usize = 5;
 
 /// One command that runs without a scenario.
 pub struct Execution {
@@ -30,6 +34,62 @@ pub struct Execution {
     command: Command,
     member: Member,
     most: Duration,
+    delays_threads: bool,
+}
+
+/// The surroundings of all attempts of one run. Each attempt begins like the one before, so it gets the same input, and prints only what is new.
+struct Repeating<'s> {
+    outside: &'s mut dyn Surroundings,
+    /// How many pieces of output all attempts have printed, and how many the present one has had.
+    printed: u64,
+    position: u64,
+    input: Option<Vec<u8>>,
+}
+
+impl Surroundings for Repeating<'_> {
+    fn print(&mut self, is_error: bool, bytes: &[u8]) {
+        self.position += 1;
+        if self.position > self.printed {
+            self.printed = self.position;
+            self.outside.print(is_error, bytes);
+        }
+    }
+
+    fn input(&mut self) -> Vec<u8> {
+        self.input.get_or_insert_with(|| self.outside.input()).clone()
+    }
+
+    fn is_cancelled(&self) -> bool {
+        self.outside.is_cancelled()
+    }
+}
+
+/// The delays of threads in a run.
+#[derive(Default)]
+struct Delays {
+    count: u64,
+    last: VecDeque<String>,
+}
+
+impl Delays {
+    fn push(&mut self, text: String) {
+        self.count += 1;
+        self.last.push_back(text);
+        if self.last.len() > DELAYS_MAX {
+            self.last.pop_front();
+        }
+    }
+
+    fn hint(self) -> Option<String> {
+        let heading = match self.count {
+            0 => return None,
+            count if count > DELAYS_MAX as u64 => {
+                format!("this seed has delayed threads {count} times, last")
+            }
+            _ => "this seed has delayed".to_owned(),
+        };
+        Some(self.last.iter().fold(heading + ":", |text, delay| text + "\n  " + delay))
+    }
 }
 
 impl Execution {
@@ -55,11 +115,19 @@ impl Execution {
         command.environment.extend(env);
         command.arguments.extend_from_slice(arguments);
         (command.folder, command.has_input) = (PROJECT.to_owned(), true);
-        Ok(Execution { config, command, member, most })
+        Ok(Execution { config, command, member, most, delays_threads: false })
     }
 
     /// Runs the command until its first process ends.
     pub fn run(&self, seed: u64, outside: &mut dyn Surroundings) -> Ending {
+        let mut outside = Repeating { outside, printed: 0, position: 0, input: None };
+        EndlessTurns::settle(|| {
+            outside.position = 0;
+            self.attempt(seed, &mut outside)
+        })
+    }
+
+    fn attempt(&self, seed: u64, outside: &mut dyn Surroundings) -> Ending {
         let (mut refused, mut log) = (Vec::new(), Log::default());
         // Many programs take their random numbers from the clock.
         let fraction =
@@ -80,7 +148,10 @@ impl Execution {
                 machine.write_file_with(&file.path, &file.bytes, file.permissions, host)
             });
         }
-        let mut has_input = true;
+        if self.delays_threads && seed != 0 {
+            sandbox.with(start_jitter);
+        }
+        let (mut has_input, mut delays) = (true, Delays::default());
         let result = sandbox.run(&self.command, self.most, &mut |machine, job, notices| {
             for notice in notices {
                 match notice {
@@ -95,6 +166,7 @@ impl Execution {
                         machine.close_input(job);
                     }
                     Notice::Refused(what) => refused.push(what),
+                    Notice::Preempted(_, _, text) => delays.push(text),
                     Notice::Stack(stack) => log.stack = Some(stack),
                     Notice::Call(call) => outside.print(true, format!("{call}\n").as_bytes()),
                     _ => {}
@@ -130,14 +202,46 @@ impl Execution {
                     .iter()
                     .cloned()
                     .chain(log.hints(obstacles.collect(), Cures::Options))
+                    .chain(delays.hint())
                     .collect(),
                 digest: machine.digest(),
             }
         })
     }
 
+    /// Shows real folders at their own paths, and lets the command start in the real path of the working directory. A `program` in
+    /// these folders keeps its path too.
+    pub fn keep_paths(&mut self, folders: &[PathBuf], program: &Path) {
+        let own = env::current_dir().ok();
+        // A mount hides what lies below it, so outer folders come first, and none may replace a folder such as `/tmp`.
+        let mut shown: Vec<_> = folders.iter().chain(&own).filter(|it| can_be_shown(it)).collect();
+        shown.sort();
+        shown.dedup_by(|inner, outer| inner.starts_with(outer));
+        let is_shown = |path: &Path| shown.iter().any(|folder| path.starts_with(folder));
+        self.config.mounts.retain(|(at, _)| at == PROJECT || !is_shown(Path::new(at)));
+        self.config.mounts.extend(shown.iter().map(|&real| (real.display().to_string(), real.clone())));
+        if let Some(own) = own.as_ref().filter(|own| is_shown(own)) {
+            self.command.folder = own.display().to_string();
+        }
+        if is_shown(program) {
+            self.command.path = program.display().to_string();
+            self.command.arguments[0].clone_from(&self.command.path);
+        }
+    }
+
+    /// From now on, each seed except 0 also stalls and preempts threads.
+    pub const fn delay_threads(&mut self) {
+        self.delays_threads = true;
+    }
+
     /// From now on, each system call is a line of standard error.
     pub const fn trace_calls(&mut self) {
         self.config.traces_calls = true;
     }
+}
+
+/// Whether a real folder can be mounted at its own path without hiding one that every host has.
+fn can_be_shown(folder: &Path) -> bool {
+    let depth = folder.components().count();
+    depth > 2 || depth == 2 && stormglass_linux::is_visible(folder) && folder != Path::new(PROJECT)
 }
