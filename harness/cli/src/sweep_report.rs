@@ -173,6 +173,19 @@ impl SweepReport<'_> {
         if writer.is_none() { print(out, &format!("\n{totals}")) } else { Ok(()) }
     }
 
+    /// Prints one result while others still run, if the format allows that. Returns whether it does.
+    ///
+    /// # Errors
+    /// If the output cannot be written.
+    pub(crate) fn print_early(&self, result: &SweepResult, out: &mut dyn Write) -> Result<bool, UsageError> {
+        // The overview links to the pages of all results.
+        if self.options.format != ReportFormat::Json || self.options.html.is_some() {
+            return Ok(false);
+        }
+        self.print(&[], std::slice::from_ref(result), out)?;
+        out.flush().map(|()| true).map_err(|error| not_printed(&error))
+    }
+
     fn print_for_programs(
         &self,
         write: Writer,

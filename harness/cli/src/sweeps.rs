@@ -1,5 +1,7 @@
 //! Runs the seeds of all scenarios, one scenario after another.
 
+pub(crate) mod script_tests;
+
 use std::ops::{ControlFlow, Range};
 use std::sync::atomic::Ordering;
 use std::sync::mpsc::{self, RecvTimeoutError};
@@ -126,6 +128,7 @@ impl Runner<'_> {
             let file = loaded.file().map(str::to_owned);
             results.push(SweepResult {
                 scenario: loaded.scenario,
+                written_name: None,
                 called: loaded.called,
                 file,
                 tally,

@@ -116,6 +116,9 @@ pub fn not_written(file: &Path, error: &io::Error) -> UsageError {
     UsageError::new(format!("`{}` cannot be written: {}; nothing was changed", file.display(), error))
 }
 
+/// The name of a file has at most 255 bytes, and needs room for a seed and an extension.
+const LONGEST_STEM: usize = 200;
+
 /// The name of a scenario as part of a file name: `raft.storm` for `raft/storm`. Different names give different results, even on a
 /// file system that ignores case.
 pub fn stem(scenario: &str) -> String {
@@ -126,6 +129,10 @@ pub fn stem(scenario: &str) -> String {
             b'a'..=b'z' | b'0'..=b'9' | b'-' | b'_' => stem.push(char::from(byte)),
             other => write!(stem, "~{other:02x}").expect("writing to a string cannot fail"),
         }
+    }
+    if stem.len() > LONGEST_STEM {
+        let hash = scenario.bytes().fold(0, |hash, byte| stormglass_core::random::mix(hash, byte.into()));
+        stem.replace_range(LONGEST_STEM - 16.., &format!("{hash:016x}"));
     }
     stem
 }

@@ -11,6 +11,7 @@ use stormglass_explore::report::ALERTS;
 use stormglass_explore::shrink::{Effort, EndReason, Options, Progress};
 use stormglass_explore::sweep::ABORT;
 use stormglass_explore::{Case, Minimized, Report};
+use stormglass_plan::internal::script;
 use stormglass_plan::problem::Problem;
 use stormglass_plan::scenario::{Expect, Scenario};
 use stormglass_story::failure::{Failure, failure_page};
@@ -24,11 +25,12 @@ use crate::{files, plan_file, progress, stop};
 /// When minimizing writes its first line into a log.
 const LONG: Duration = Duration::from_secs(3);
 
-/// Failures of the same kind have the same system, planted bug and identity, even in different scenarios.
+/// Failures of the same kind have the same system, planted bug, test and identity, even in different scenarios.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub struct FailureKind {
     system: String,
     bug: Option<String>,
+    test: Option<String>,
     identity: Identity,
 }
 
@@ -40,7 +42,8 @@ impl FailureKind {
         let mut violations = report.verdicts.iter().filter_map(Verdict::violation);
         let violation = violations.find(|violation| violation.check == check)?;
         let identity = Identity::of(violation, &report.figures).with_needs_of(report);
-        Some(FailureKind { system: scenario.system.clone(), bug: scenario.bug.clone(), identity })
+        let test = script::test_of(scenario);
+        Some(FailureKind { system: scenario.system.clone(), bug: scenario.bug.clone(), test, identity })
     }
 }
 

@@ -16,6 +16,7 @@ pub use crate::real_files::RealFiles;
 use crate::report::Report;
 use crate::run::panics::catch_panic;
 use crate::sweep::Sweep;
+pub use crate::sweep::script_tests::run_tests;
 
 /// Runs code of the user. Its panic is not printed.
 ///

@@ -4,6 +4,7 @@
 //! differ, that is a violation of its own: a run that cannot be repeated proves nothing.
 
 mod dealer;
+pub(crate) mod script_tests;
 
 use std::ops::{ControlFlow, Range};
 use std::sync::atomic::{AtomicBool, Ordering};
@@ -19,7 +20,7 @@ use stormglass_plan::problem::Problem;
 use stormglass_subject::Simulation;
 
 use crate::case::Case;
-use crate::explain::audit::{self, Repeatable, audited_briefly, run_catching_panics};
+use crate::explain::audit::{self, Repeatable, Sample, audited_briefly, run_catching_panics};
 use crate::explain::timeline::LastSteps;
 use crate::report::Report;
 use crate::run::{boots, repeat};
@@ -57,7 +58,22 @@ impl Sweep {
         diagnoses: bool,
         each: &mut dyn FnMut(Report) -> ControlFlow<()>,
     ) -> Result<(), Problem> {
-        let (dealer, stop) = (Dealer::new(self.seeds.clone(), case.is_costly()), AtomicBool::new(false));
+        let run = |seed| {
+            let mut result = audited_briefly(&SeedOf(case, Seed(seed)), Sample::Passes);
+            result.iter_mut().filter(|_| diagnoses).for_each(|report| case.diagnose(report));
+            result
+        };
+        self.run_in_order(case.is_costly(), &run, each)
+    }
+
+    /// Calls `run` on the workers for each number of `seeds`. If they are grouped, a worker stays with one group.
+    fn run_in_order(
+        &self,
+        is_grouped: bool,
+        run: &(dyn Fn(u64) -> Result<Report, Problem> + Sync),
+        each: &mut dyn FnMut(Report) -> ControlFlow<()>,
+    ) -> Result<(), Problem> {
+        let (dealer, stop) = (Dealer::new(self.seeds.clone(), is_grouped), AtomicBool::new(false));
         // The channel is bounded: workers that are far ahead of a slow seed wait, so that results do not pile up.
         let (sender, results) = mpsc::sync_channel(self.jobs * 256);
         thread::scope(|scope| {
@@ -70,8 +86,7 @@ impl Sweep {
                         && let Some(seed) = dealer.next(last)
                     {
                         last = Some(seed);
-                        let mut result = audited_briefly(&SeedOf(case, Seed(seed)));
-                        result.iter_mut().filter(|_| diagnoses).for_each(|report| case.diagnose(report));
+                        let result = run(seed);
                         // Many sweeps end at their first failure, and would have to wait for the next seed. So it begins only when the
                         // receipt of this failure is dropped.
                         let fails = result.as_ref().is_ok_and(|report| report.verdict.violation().is_some());

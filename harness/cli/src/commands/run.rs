@@ -23,7 +23,7 @@ use crate::library::Loaded;
 use crate::output::{Output, count, notice, print};
 use crate::side_failure::{Cause, SideFailure};
 use crate::sweep_report::{ReportFormat, ReportOptions, Rows, SweepReport, SweepResult};
-use crate::sweeps::{PreparedSweep, Until, exit_status, run_announcing};
+use crate::sweeps::{PreparedSweep, Until, exit_status, run_announcing, script_tests};
 use crate::{containers, correct_version, kept, slow_build, stop};
 
 /// Run scenarios over many seeds. Without names, run all scenarios and summarize them by system
@@ -41,6 +41,9 @@ pub(crate) struct Run {
     /// Change a value of the named scenarios: cluster.nodes=5
     #[arg(long, value_name = "KEY=VALUE", requires = "scenarios")]
     set: Vec<Override>,
+    /// Run this test of the script, which gets the name as STORMGLASS_TEST. Can be repeated: the tests share their boot, and each has its own result
+    #[arg(long = "test", value_name = "NAME", requires = "scenarios", conflicts_with_all = ["kept", "engine"])]
+    tests: Vec<String>,
     #[command(flatten)]
     jobs: Jobs,
     #[command(flatten)]
@@ -102,8 +105,30 @@ impl Run {
             self.run_kept_plans(app, &sweeps, repeated, out)?;
         let scenarios = sweeps.len();
         let until = if self.is_tour() && self.seeds.is_none() { Until::Judged } else { Until::Found };
+        let report = SweepReport {
+            app,
+            options: &self.report,
+            rows: match self.is_tour() {
+                true => Rows::Systems { is_shipped: is_shipped_tour },
+                false => Rows::Scenarios { faults: self.faults },
+            },
+            jobs: self.jobs.get(),
+            log: self.log.as_ref(),
+            stopped: None,
+            not_run: &not_run,
+            left_out: app.left_out(&self.scenarios).len(),
+            partly_checked_plans: partly_checked,
+            stale_plans: &[],
+        };
+        let mut printed = 0;
         let results = match has_rows {
             true => tour::run(app, sweeps, (until, self.jobs.get()), &stoppable, out)?,
+            false if !self.tests.is_empty() => {
+                let mut print = |result: &SweepResult| {
+                    report.print_early(result, out).map(|is_printed| printed += usize::from(is_printed))
+                };
+                script_tests::run(sweeps, self.tests.len(), self.jobs.get(), &stoppable, &mut print)?
+            }
             false => run_announcing(sweeps, until, self.jobs.get(), &stoppable, app.console().caller)?,
         };
         let stopped = stoppable.requested();
@@ -119,23 +144,8 @@ impl Run {
             return Ok(least);
         }
         side_failures.extend(unreached);
-        let rows = match self.is_tour() {
-            true => Rows::Systems { is_shipped: is_shipped_tour },
-            false => Rows::Scenarios { faults: self.faults },
-        };
-        let report = SweepReport {
-            app,
-            options: &self.report,
-            rows,
-            jobs: self.jobs.get(),
-            log: self.log.as_ref(),
-            stopped: stopped.then_some(scenarios),
-            not_run: &not_run,
-            left_out: app.left_out(&self.scenarios).len(),
-            partly_checked_plans: partly_checked,
-            stale_plans: &stale,
-        };
-        report.print(&side_failures, &results, out)?;
+        let report = SweepReport { stopped: stopped.then_some(scenarios), stale_plans: &stale, ..report };
+        report.print(&side_failures, &results[printed..], out)?;
         self.warn(&warnings, out)?;
         if !self.is_tour() {
             results.iter().for_each(SweepResult::print_remarks);
@@ -185,12 +195,18 @@ impl Run {
         }
     }
 
-    /// Loads the scenarios, each once for every engine that it should run on.
+    /// Loads the scenarios, each once for every test, or for every engine that it should run on.
     fn prepare(&self, app: &App) -> Result<Vec<PreparedSweep>, UsageError> {
         let mut sweeps = Vec::new();
         for name in app.scenarios(&self.scenarios)? {
             let loaded = app.library.load(&name, &app.registry)?.overridden(&self.set, &app.registry)?;
             containers::unpack_images(&loaded.scenario.params, &mut io::stderr())?;
+            if !self.tests.is_empty() {
+                for loaded in script_tests::load(&loaded, &self.tests, &app.registry)? {
+                    sweeps.push(self.prepare_on(None, app, loaded)?);
+                }
+                continue;
+            }
             let engines = match self.engine.as_deref() {
                 Some("all") => loaded.case(&app.registry)?.engines().into_iter().map(Some).collect(),
                 engine => vec![engine],

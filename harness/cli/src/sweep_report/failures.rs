@@ -133,13 +133,10 @@ impl FailurePages<'_> {
         let (scenario, report) = (&result.scenario, failure.report);
         let minimizer =
             Minimizer { caller: self.app.console().caller, effort: self.effort?, jobs: self.jobs };
-        let run = SingleRun::of_seed(
-            minimizer.caller,
-            scenario.clone(),
-            &result.called,
-            self.case(scenario)?,
-            report.seed,
-        );
+        let name = result.written_name.as_ref().unwrap_or(&scenario.name).clone();
+        let written = Scenario { name, ..scenario.clone() };
+        let case = self.case(&written)?;
+        let run = SingleRun::of_seed(minimizer.caller, written, &result.called, case, report.seed);
         let file = run.file_in(&failures_folder(), report.seed);
         let minimized = minimizer.run(&run, report.seed, run.check_to_minimize(report)?, &file).ok()??;
         let kind = FailureKind::of(scenario, report);

@@ -11,6 +11,8 @@ use crate::output::warn_about;
 /// A scenario with the results of its seeds.
 pub(crate) struct SweepResult {
     pub(crate) scenario: Scenario,
+    /// If the name of `scenario` includes that of a test: the name without it, which saved plans have.
+    pub(crate) written_name: Option<String>,
     /// The words for the scenario on a command line.
     pub(crate) called: String,
     /// The path of its file, if it has one.

@@ -24,6 +24,15 @@ use crate::run::{boots, repeat};
 /// One in this many passing seeds runs twice.
 const SAMPLE_INTERVAL: u64 = 32;
 
+/// Which runs that pass are repeated.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(crate) enum Sample {
+    /// Those of some seeds.
+    Passes,
+    /// None, because another run from the same boot is in the sample.
+    Nothing,
+}
+
 /// One seed that can run again and again: a trial, or a seed of any case.
 pub(crate) trait Repeatable {
     fn seed(&self) -> Seed;
@@ -43,12 +52,12 @@ pub(crate) trait Repeatable {
 
 /// Runs a seed, and runs it again if it failed or is in the sample.
 pub(crate) fn audited(run: &dyn Repeatable) -> Result<Report, Problem> {
-    audited_with(run, |report, violation| repeat::tracing(report.stats.events, violation.at))
+    audited_with(run, Sample::Passes, |report, violation| repeat::tracing(report.stats.events, violation.at))
 }
 
 /// As [`audited`], but only panics have a timeline. Most failures of a sweep are counted, not shown, and traces take time.
-pub(crate) fn audited_briefly(run: &dyn Repeatable) -> Result<Report, Problem> {
-    audited_with(run, |report, violation| match &violation.check[..] {
+pub(crate) fn audited_briefly(run: &dyn Repeatable, sample: Sample) -> Result<Report, Problem> {
+    audited_with(run, sample, |report, violation| match &violation.check[..] {
         PANIC | OUTSIDE => repeat::tracing(report.stats.events, violation.at),
         _ => Tracing::Off,
     })
@@ -56,6 +65,7 @@ pub(crate) fn audited_briefly(run: &dyn Repeatable) -> Result<Report, Problem> {
 
 fn audited_with(
     run: &dyn Repeatable,
+    sample: Sample,
     tracing: fn(&Report, &Violation) -> Tracing,
 ) -> Result<Report, Problem> {
     boots::take_mark();
@@ -64,7 +74,7 @@ fn audited_with(
     if !run.repeats() {
         return Ok(report);
     }
-    if !violated && !run.seed().0.is_multiple_of(SAMPLE_INTERVAL) {
+    if !violated && (sample == Sample::Nothing || !run.seed().0.is_multiple_of(SAMPLE_INTERVAL)) {
         return Ok(report);
     }
     let _from_the_boot = boots::Scope::from_the_boot();

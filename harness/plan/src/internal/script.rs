@@ -12,6 +12,7 @@ use stormglass_core::time::Duration;
 use super::points::{TargetNode, target_of};
 use crate::fault::{Clients, Crash, Direction, Hold, Isolate, OpenFault, Pause, Release, Sever, Target};
 use crate::plan::{OpenPlan, OpenPlannedFault};
+use crate::scenario::Scenario;
 
 /// The check that the script runs to its end. Stories also call its host by this name.
 pub const CHECK: &str = "script";
@@ -55,6 +56,12 @@ impl Default for Script {
 #[must_use]
 pub fn host_of(plan: &OpenPlan) -> Option<Address> {
     plan.script.as_ref().and_then(|_| plan.cluster.clients().last()).map(Address::from)
+}
+
+/// The test that the script of a scenario runs, if it names one.
+#[must_use]
+pub fn test_of(scenario: &Scenario) -> Option<String> {
+    scenario.open().ok()?.script?.test
 }
 
 /// Whether this fault of the plan happens only in a storm that its script asks for.

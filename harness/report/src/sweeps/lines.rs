@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use serde::Serialize;
 use serde_json::{Value, json};
 use stormglass_plan::effect::Effects;
-use stormglass_plan::internal::Diagnosis;
+use stormglass_plan::internal::{Diagnosis, script};
 use stormglass_story::internal::{BeyondGroup, Claims};
 
 use super::{ReportedFailure, ScenarioResult};
@@ -22,12 +22,15 @@ pub fn json_lines(results: &[ScenarioResult<'_>]) -> String {
         let checks = result.tally.checked();
         let reached = Reached::of(result.scenario, result.tally);
         let is_measured = result.tally.availability.is_some();
+        let (test, claims) = (script::test_of(result.scenario), result.tally.claims(result.scenario));
         let line = Line {
             scenario: &result.scenario.name,
+            warnings: test.as_ref().map(|_| claims.warnings()),
+            test,
             system: &result.scenario.system,
             bug: result.scenario.bug.as_deref(),
             outcome: result.outcome,
-            claims: result.tally.claims(result.scenario),
+            claims,
             alerts_checked: result.scenario.alerts.as_ref().map(|_| result.tally.alerts_checked),
             not_checked: checks
                 .all_excused()
@@ -67,6 +70,12 @@ pub fn json_lines(results: &[ScenarioResult<'_>]) -> String {
 #[derive(Serialize)]
 struct Line<'r> {
     scenario: &'r str,
+    /// The test that its script has run.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    test: Option<String>,
+    /// For a test, what has tested less than it seems to. Test runners show these sentences.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    warnings: Option<Vec<String>>,
     system: &'r str,
     bug: Option<&'r str>,
     outcome: Outcome,

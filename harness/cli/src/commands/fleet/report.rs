@@ -48,7 +48,14 @@ impl Report {
             } else {
                 recorded_tally(sweep.summary)
             };
-            results.push(SweepResult { scenario, called, file, tally, remarks: Vec::new() });
+            results.push(SweepResult {
+                scenario,
+                written_name: None,
+                called,
+                file,
+                tally,
+                remarks: Vec::new(),
+            });
         }
         let (options, rows) = (&self.options, Rows::Scenarios { faults: false });
         let report = SweepReport {

@@ -1,0 +1,126 @@
+//! `run --test`: a sweep for each test of a script. They run together, so that they share their boots.
+
+use std::ops::ControlFlow;
+use std::sync::atomic::Ordering;
+use std::sync::mpsc::{self, RecvTimeoutError};
+use std::{panic, thread};
+
+use stormglass_explore::internal::run_tests;
+use stormglass_explore::{Case, Registry, Sweep};
+use stormglass_files::Override;
+use stormglass_plan::internal::script;
+use stormglass_plan::scenario::Scenario;
+use stormglass_report::Tally;
+
+use super::PreparedSweep;
+use crate::exit::UsageError;
+use crate::library::Loaded;
+use crate::progress::{self, SweepProgress};
+use crate::stop::{self, Stoppable};
+use crate::sweep_report::SweepResult;
+
+type Finished<'f> = &'f mut dyn FnMut(&SweepResult) -> Result<(), UsageError>;
+
+/// The scenario once for each test.
+///
+/// # Errors
+/// If it has no script.
+pub(crate) fn load(
+    loaded: &Loaded,
+    tests: &[String],
+    registry: &Registry,
+) -> Result<Vec<Loaded>, UsageError> {
+    if !loaded.scenario.open().is_ok_and(|it| it.script.is_some()) {
+        let name = &loaded.scenario.name;
+        return Err(UsageError::new(format!("`{name}` has no table `[script]`, which `--test` needs")));
+    }
+    let load = |test: &String| {
+        // An override trims its value, and reads it as TOML if it can.
+        let is_plain = test.starts_with(char::is_alphabetic)
+            && !test.contains(|it: char| it.is_whitespace() || it.is_control())
+            && test.parse::<toml::Value>().is_err();
+        let value = if is_plain { test.clone() } else { toml::Value::from(&test[..]).to_string() };
+        loaded.overridden(&[Override { key: "script.test".to_owned(), value }], registry)
+    };
+    tests.iter().map(load).collect()
+}
+
+/// Runs the sweeps, of which each `tests` in a row belong to one scenario. `finished` gets each result as soon as all its seeds have run.
+/// If the user stops the command, the later results lack seeds.
+///
+/// # Errors
+/// If no plan can be drawn for a seed, or `finished` fails.
+pub(crate) fn run(
+    mut sweeps: Vec<PreparedSweep>,
+    tests: usize,
+    jobs: usize,
+    stoppable: &Stoppable,
+    finished: Finished<'_>,
+) -> Result<Vec<SweepResult>, UsageError> {
+    let mut results = Vec::new();
+    while !sweeps.is_empty() && !stoppable.requested() {
+        let sweep = Sweep { seeds: sweeps[0].seeds.clone(), jobs };
+        results.extend(run_together(sweeps.drain(..tests).collect(), sweep, stoppable, finished)?);
+    }
+    Ok(results)
+}
+
+fn run_together(
+    tests: Vec<PreparedSweep>,
+    sweep: Sweep,
+    stoppable: &Stoppable,
+    finished: Finished<'_>,
+) -> Result<Vec<SweepResult>, UsageError> {
+    let (seeds, stop) = (sweep.seeds.end - sweep.seeds.start, stoppable.flag());
+    let mut progress = SweepProgress::new(seeds.saturating_mul(tests.len() as u64));
+    let mut results = Vec::from_iter(tests.iter().map(|test| not_begun(&test.loaded, seeds)));
+    let first = tests[0].loaded.clone();
+    let (sender, reports) = mpsc::sync_channel(sweep.jobs);
+    // A run cannot be interrupted, so this thread is left behind if the process must end.
+    let thread = thread::spawn(move || {
+        let cases: Vec<&dyn Case> = tests.iter().map(|test| &*test.case).collect();
+        run_tests(&sweep, &cases, &mut |test, report| match sender.send((test, report)).is_err()
+            || stop.load(Ordering::Relaxed)
+        {
+            true => ControlFlow::Break(()),
+            false => ControlFlow::Continue(()),
+        })
+    });
+    let mut latest = 0;
+    while !stop::is_overdue() {
+        match reports.recv_timeout(progress::REFRESH) {
+            Ok((test, report)) => {
+                let result = &mut results[test];
+                result.tally.add(report, &result.scenario.expect);
+                (result.tally.skipped, latest) = (seeds - result.tally.runs, test);
+                if result.tally.skipped == 0 {
+                    progress.add(&result.tally);
+                    finished(result)?;
+                }
+            }
+            Err(RecvTimeoutError::Timeout) => {}
+            Err(RecvTimeoutError::Disconnected) => {
+                let outcome = thread.join().unwrap_or_else(|panic| panic::resume_unwind(panic));
+                outcome.map_err(|problem| first.error(&problem))?;
+                break;
+            }
+        }
+        if let Some(result) = results[latest..].iter().find(|result| result.tally.skipped > 0) {
+            progress.show(&result.scenario.name, &result.tally);
+        }
+    }
+    Ok(results)
+}
+
+/// The result of a test before its first run. Reports call it by the names of its scenario and its test.
+fn not_begun(loaded: &Loaded, seeds: u64) -> SweepResult {
+    let (scenario, test) = (&loaded.scenario, script::test_of(&loaded.scenario).unwrap_or_default());
+    SweepResult {
+        scenario: Scenario { name: format!("{} {test}", scenario.name), ..scenario.clone() },
+        written_name: Some(scenario.name.clone()),
+        called: loaded.called.clone(),
+        file: loaded.file().map(str::to_owned),
+        tally: Tally { skipped: seeds, ..Tally::default() },
+        remarks: Vec::new(),
+    }
+}

@@ -1,0 +1,88 @@
+//! Runs the tests of one script, which are cases that differ only after their boot.
+//!
+//! A worker keeps only its latest boot. So all tests run with the seeds of one boot before any of them runs with those of the next.
+
+use std::ops::{ControlFlow, Range};
+
+use stormglass_core::random::Seed;
+use stormglass_plan::boot::GROUP;
+use stormglass_plan::problem::Problem;
+
+use super::{SeedOf, Sweep};
+use crate::case::Case;
+use crate::explain::audit::{Sample, audited_briefly};
+use crate::report::Report;
+
+/// Runs each test with each seed. `each` gets the index of a test with each of its reports, in order of seed, and the tests end in their order.
+///
+/// # Errors
+/// As [`Sweep::run`].
+pub fn run_tests(
+    sweep: &Sweep,
+    tests: &[&dyn Case],
+    each: &mut dyn FnMut(usize, Report) -> ControlFlow<()>,
+) -> Result<(), Problem> {
+    let [first, _, ..] = tests else {
+        return tests.iter().try_for_each(|only| sweep.run_each(*only, true, &mut |report| each(0, report)));
+    };
+    let order = Order { seeds: sweep.seeds.clone(), tests: tests.len() as u64, group: group_of(*first) };
+    let run = |index| {
+        let (test, seed) = order.get(index);
+        // The second run of the sample begins at the boot, so one test stands for all that share it.
+        let sample = if test == 0 { Sample::Passes } else { Sample::Nothing };
+        let mut report = audited_briefly(&SeedOf(tests[test], seed), sample)?;
+        tests[test].diagnose(&mut report);
+        Ok(report)
+    };
+    let mut done = 0;
+    Sweep { seeds: 0..order.len(), jobs: sweep.jobs }.run_in_order(false, &run, &mut |report| {
+        done += 1;
+        each(order.get(done - 1).0, report)
+    })
+}
+
+/// How many seeds in a row share a boot.
+fn group_of(case: &dyn Case) -> u64 {
+    let second = case.plans().and_then(|plans| plans.0.trial(Seed(1)).ok());
+    if second.is_some_and(|trial| trial.plan.first_seed() == Seed(0)) { GROUP } else { 1 }
+}
+
+/// The runs by boot, then by test, and then by seed.
+struct Order {
+    seeds: Range<u64>,
+    tests: u64,
+    group: u64,
+}
+
+impl Order {
+    const fn len(&self) -> u64 {
+        (self.seeds.end - self.seeds.start).saturating_mul(self.tests)
+    }
+
+    /// The test and the seed of a run.
+    fn get(&self, index: u64) -> (usize, Seed) {
+        let within = self.seeds.start + index / self.tests;
+        let boot = within - within % self.group;
+        let (start, end) = (boot.max(self.seeds.start), boot.saturating_add(self.group).min(self.seeds.end));
+        let index = index - (start - self.seeds.start) * self.tests;
+        ((index / (end - start)) as usize, Seed(start + index % (end - start)))
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn every_test_runs_with_the_seeds_of_a_boot_before_the_next_boot() {
+        for seeds in [0..0, 0..1, 5..7, 13..50, u64::MAX - 20..u64::MAX] {
+            for (tests, group) in [(2, 1), (3, GROUP)] {
+                let order = Order { seeds: seeds.clone(), tests, group };
+                let of_test = |test| seeds.clone().map(move |seed| (test, Seed(seed)));
+                let mut expected = Vec::from_iter((0..tests as usize).flat_map(of_test));
+                expected.sort_by_key(|&(test, seed)| (seed.0 / group, test, seed));
+                assert_eq!(Vec::from_iter((0..order.len()).map(|index| order.get(index))), expected);
+            }
+        }
+    }
+}
