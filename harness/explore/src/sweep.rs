@@ -20,7 +20,7 @@ use stormglass_plan::problem::Problem;
 use stormglass_subject::Simulation;
 
 use crate::case::Case;
-use crate::explain::audit::{self, Repeatable, Sample, audited_briefly, run_catching_panics};
+use crate::explain::audit::{self, Repeatable, audited_briefly, run_catching_panics};
 use crate::explain::timeline::LastSteps;
 use crate::report::Report;
 use crate::run::{boots, repeat};
@@ -59,7 +59,7 @@ impl Sweep {
         each: &mut dyn FnMut(Report) -> ControlFlow<()>,
     ) -> Result<(), Problem> {
         let run = |seed| {
-            let mut result = audited_briefly(&SeedOf(case, Seed(seed)), Sample::Passes);
+            let mut result = audited_briefly(&SeedOf(case, Seed(seed)));
             result.iter_mut().filter(|_| diagnoses).for_each(|report| case.diagnose(report));
             result
         };

@@ -52,12 +52,17 @@ pub(crate) trait Repeatable {
 
 /// Runs a seed, and runs it again if it failed or is in the sample.
 pub(crate) fn audited(run: &dyn Repeatable) -> Result<Report, Problem> {
-    audited_with(run, Sample::Passes, |report, violation| repeat::tracing(report.stats.events, violation.at))
+    audited_in(run, Sample::Passes)
+}
+
+/// As [`audited`], with this sample.
+pub(crate) fn audited_in(run: &dyn Repeatable, sample: Sample) -> Result<Report, Problem> {
+    audited_with(run, sample, |report, violation| repeat::tracing(report.stats.events, violation.at))
 }
 
 /// As [`audited`], but only panics have a timeline. Most failures of a sweep are counted, not shown, and traces take time.
-pub(crate) fn audited_briefly(run: &dyn Repeatable, sample: Sample) -> Result<Report, Problem> {
-    audited_with(run, sample, |report, violation| match &violation.check[..] {
+pub(crate) fn audited_briefly(run: &dyn Repeatable) -> Result<Report, Problem> {
+    audited_with(run, Sample::Passes, |report, violation| match &violation.check[..] {
         PANIC | OUTSIDE => repeat::tracing(report.stats.events, violation.at),
         _ => Tracing::Off,
     })

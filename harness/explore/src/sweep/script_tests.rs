@@ -10,7 +10,7 @@ use stormglass_plan::problem::Problem;
 
 use super::{SeedOf, Sweep};
 use crate::case::Case;
-use crate::explain::audit::{Sample, audited_briefly};
+use crate::explain::audit::{Sample, audited_in};
 use crate::report::Report;
 
 /// Runs each test with each seed. `each` gets the index of a test with each of its reports, in order of seed, and the tests end in their order.
@@ -22,18 +22,23 @@ pub fn run_tests(
     tests: &[&dyn Case],
     each: &mut dyn FnMut(usize, Report) -> ControlFlow<()>,
 ) -> Result<(), Problem> {
-    let [first, _, ..] = tests else {
-        return tests.iter().try_for_each(|only| sweep.run_each(*only, true, &mut |report| each(0, report)));
-    };
-    let order = Order { seeds: sweep.seeds.clone(), tests: tests.len() as u64, group: group_of(*first) };
-    let run = |index| {
-        let (test, seed) = order.get(index);
+    let run = |(test, seed): (usize, Seed)| {
         // The second run of the sample begins at the boot, so one test stands for all that share it.
         let sample = if test == 0 { Sample::Passes } else { Sample::Nothing };
-        let mut report = audited_briefly(&SeedOf(tests[test], seed), sample)?;
+        // Each test shows its failures. Their timeline comes from the second run, which saves a boot.
+        let mut report = audited_in(&SeedOf(tests[test], seed), sample)?;
         tests[test].diagnose(&mut report);
         Ok(report)
     };
+    let first = match tests {
+        [] => return Ok(()),
+        [only] => {
+            return sweep.run_in_order(only.is_costly(), &|seed| run((0, Seed(seed))), &mut |it| each(0, it));
+        }
+        [first, ..] => *first,
+    };
+    let order = Order { seeds: sweep.seeds.clone(), tests: tests.len() as u64, group: group_of(first) };
+    let run = |index| run(order.get(index));
     let mut done = 0;
     Sweep { seeds: 0..order.len(), jobs: sweep.jobs }.run_in_order(false, &run, &mut |report| {
         done += 1;
