@@ -14,7 +14,8 @@ use super::{File, Limits, TextOr, cores};
 #[serde(rename_all = "kebab-case", deny_unknown_fields)]
 #[non_exhaustive]
 pub struct Script {
-    /// The program and its arguments.
+    /// The program and its arguments. The plugin for pytest sets it.
+    #[serde(default)]
     pub command: Vec<String>,
     /// How much virtual time it may take. Default: 2 minutes.
     pub time_limit: Option<Duration>,
