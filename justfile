@@ -78,8 +78,10 @@ lint:
     .ci/tools python
     shellcheck -x .ci/run .ci/nightly .ci/tools .ci/unpack-debs .ci/install-test .ci/cache .ci/dist/build .ci/dist/test .ci/releases/rustdoc-json harness/fleet/tests/slurm.sh harness/fleet/tests/slurm/*.sh systems-under-test/servers/*/*.sh harness/programs/system/tests/repeat.sh harness/engines/mini-redis/run
     ruff format --no-cache --check {{scripts}}
-    ruff check --config .ci/ruff.toml --no-cache {{scripts}} harness/fleet/tests/slurm harness/programs systems-under-test/servers systems-under-test/shop scenarios/tests scenarios/benches
+    ruff check --config .ci/ruff.toml --no-cache {{scripts}} harness/python harness/fleet/tests/slurm harness/programs systems-under-test/servers systems-under-test/shop scenarios/tests scenarios/benches
     mypy --strict --cache-dir target/mypy {{scripts}}
+    ruff format --config .ci/ruff.toml --no-cache --check harness/python
+    mypy --strict --cache-dir target/mypy --python-version 3.10 harness/python
     mypy --strict --cache-dir target/mypy --python-version 3.11 harness/programs/system/benches scenarios/benches
     for file in systems-under-test/servers/*/*.py systems-under-test/shop/*.py; do mypy --strict --cache-dir target/mypy --python-version 3.11 --ignore-missing-imports $file || exit; done
     cargo fmt --all --check
@@ -105,6 +107,13 @@ ci-test:
     .ci/tools cargo-semver-checks
     python3 -B -m unittest discover .ci/steps
     python3 -B -m unittest discover .ci/releases
+
+# Tests the plugin for pytest, and follows its guide.
+[group('test')]
+pytest-test *arguments:
+    .ci/tools python
+    cargo build -q
+    PATH="$(realpath "${CARGO_TARGET_DIR:-target}")/debug:$PATH" PYTHONPYCACHEPREFIX="$PWD/target/pycache" target/tools/python/bin/python -m pytest -p no:cacheprovider harness/python/tests {{arguments}}
 
 # Runs the tests that need promtool.
 [group('test')]
@@ -513,7 +522,7 @@ dist url="":
     .ci/tools dist
     .ci/dist/build {{quote(url)}}
 
-# Installs these two in an empty folder without Rust, and runs the tour and a storm of etcd.
+# Installs these two in an empty folder without Rust, and runs the tour, a storm of etcd, and the tests of the plugin for pytest.
 [group('release')]
 dist-test:
     .ci/tools dist

@@ -28,6 +28,7 @@ MAIN = [
     Step("long-tests", f"{JUST} long-test"),
     Step("alerts", f"{JUST} alerts-test"),
     Step("servers", f"{JUST} servers-test"),
+    Step("pytest", f"{JUST} pytest-test"),
     Step("page", f"{JUST} page-test"),
     Step("semver", f"{JUST} semver"),
     Step("scripts", f"{JUST} ci-test"),
