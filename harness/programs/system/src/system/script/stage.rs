@@ -88,8 +88,12 @@ impl Stage {
     ) -> Result<(), Option<Failure>> {
         self.cues.retain_mut(|(lines, position)| {
             let found = journal(world).find(position, |host, entry| lines.fits(host, entry));
-            let node = found.and_then(|it| it.as_ref()?.0.node());
-            node.inspect(|&node| world.notice(interned(&lines.text), node)).is_none()
+            let found =
+                found.and_then(|it| it.as_ref()).map(|(host, line)| (host.node(), excerpt(line.text())));
+            let Some((Some(node), line)) = found else { return true };
+            announce(&format!("sees that {node} has logged `{line}`"), None, world);
+            world.notice(interned(&lines.text), node);
+            false
         });
         for request in std::mem::take(&mut self.process.requests) {
             match request {
