@@ -55,7 +55,11 @@ impl Copies {
         for &pause in pauses.iter().filter(|&&pause| pause <= limit) {
             let Some(last) = pause.as_nanos().checked_sub(1).map(Time::from_nanos) else { continue };
             while run.verdicts().is_empty() && run.step(last) {}
-            if run.verdicts().is_empty() && run.stats().events >= copied_at + STRIDE {
+            // The tests of a script always share their boot, which can compute for long in few events.
+            let is_shared = trial.plan.script.is_some() && pause == trial.plan.timeline.warm_up;
+            if run.verdicts().is_empty()
+                && run.stats().events >= copied_at + if is_shared { 1 } else { STRIDE }
+            {
                 copied_at = run.stats().events;
                 self.keep(trial, &*run);
             }
