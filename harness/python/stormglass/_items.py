@@ -4,7 +4,6 @@ from __future__ import annotations
 
 import os
 import shlex
-import warnings
 from typing import Any
 
 import pytest
@@ -27,7 +26,8 @@ class Simulation:
     def __init__(self, parser: pytest.Parser) -> None:
         self.parser = parser
         self._batches: list[Batch] = []
-        self.notes: list[str] = []
+        self._notes: list[str] = []
+        self._warned: dict[str, list[str]] = {}
 
     def result(self, test: SimulatedTest) -> Result:
         batch = next((batch for batch in self._batches if batch.has(test.nodeid)), None)
@@ -37,11 +37,21 @@ class Simulation:
             except (_command.CannotRun, OSError) as error:
                 return Result("undecided", str(error))
             self._batches.append(batch)
-        return batch.result(test.nodeid)
+        result = batch.result(test.nodeid)
+        for warning in result.warnings:
+            self._warned.setdefault(warning, []).append(test.nodeid)
+        return result
 
     def close(self) -> None:
         while self._batches:
-            self.notes = list(dict.fromkeys(self.notes + self._batches.pop(0).close()))
+            self._notes += self._batches.pop(0).close()
+
+    def summary(self) -> list[str]:
+        """The notes and warnings of all runs, each once."""
+        lines = list(dict.fromkeys(self._notes))
+        for warning, (first, *others) in self._warned.items():
+            lines.append(f"warning: {first}{f' and {len(others)} more' if others else ''}: {warning}")
+        return lines
 
     def _with(self, test: SimulatedTest) -> list[str]:
         """This test, and the later ones that will need a result. A worker of xdist does not know which of them it gets."""
@@ -79,9 +89,6 @@ class SimulatedTest(pytest.Item):
         result = self._simulation.result(self)
         if result.seed is not None:
             self.user_properties.append(("stormglass_seed", result.seed))
-        file, line, _ = self.reportinfo()
-        for warning in result.warnings:
-            warnings.warn_explicit(warning, UserWarning, os.fspath(file), (line or 0) + 1)
         if result.outcome == "skipped":
             pytest.skip(result.text)
         if result.outcome == "xfailed":

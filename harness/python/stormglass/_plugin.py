@@ -68,9 +68,9 @@ class Outside:
         self._simulation.close()
 
     def pytest_terminal_summary(self, terminalreporter: pytest.TerminalReporter) -> None:
-        if self._simulation.notes:
+        if lines := self._simulation.summary():
             terminalreporter.section("stormglass")
-            terminalreporter.line("\n".join(self._simulation.notes))
+            terminalreporter.line("\n".join(lines))
 
     def _replace(self, item: pytest.Item) -> pytest.Item:
         assert item.parent

@@ -69,7 +69,7 @@ def test_a_failure_has_its_seed_and_can_be_repeated_and_kept(project: Project) -
     assert session.outcomes == {"test_first": "failure"}
     page = session.texts["test_first"]
     assert all(text in page for text in ["seed 5", "assert 1 == 2", "my output", "fault pause"])
-    [moment] = {line for line in page.split("\n") if "fault pause" in line}
+    moment = next(line for line in page.split("\n") if "fault pause" in line)
     for label in "pytest", "replay":
         status, output = project.run(command(page, label))
         assert status == 1 and moment in output, output
