@@ -47,6 +47,7 @@ nav:
       - composing.md
   - Test real programs:
       - compose.md
+      - pytest.md
       - assertions.md
       - programs.md
       - hosts.md

@@ -76,8 +76,6 @@ class OneTest:
 
     def _end(self, report: pytest.TestReport, error: pytest.ExceptionInfo[BaseException] | None) -> None:
         """Ends the run at once, so that its story ends with the failure."""
-        if report.skipped and hasattr(report, "context"):
-            return
         if report.skipped and hasattr(report, "wasxfail"):
             self._steps.fail(EXPECTED + shortened(report.wasxfail), None)
         if report.skipped and isinstance(report.longrepr, tuple):
@@ -103,6 +101,8 @@ def has_passed(node_id: str, steps: Steps) -> bool:
     plugin = OneTest(node_id, steps)
     # The pytest outside has applied `addopts`, and passes on what matters here.
     usual = ["--rootdir=.", "--override-ini=addopts=", "--tb=short", "--color=no", "--quiet"]
+    # The real cache changes with each session, and would change the run.
+    usual.append("--override-ini=cache_dir=/tmp/pytest-cache")
     status = pytest.main([*usual, str(plugin.file), *sys.argv[1:]], plugins=[plugin])
     return plugin.has_passed and status in (pytest.ExitCode.OK, pytest.ExitCode.TESTS_FAILED)
 

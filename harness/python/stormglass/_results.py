@@ -11,6 +11,9 @@ from typing import Any, Literal
 
 from ._inside import EXPECTED, NOT_RUN, SKIPPED
 
+# A test ends with a step, so the script exits with an error only if Python or pytest has failed.
+EXITED = "the script exits"
+
 
 @dataclass
 class Result:
@@ -66,7 +69,7 @@ def read(line: dict[str, Any]) -> Result:
     wrong = [failure for failure in failures if not summary(failure).startswith((SKIPPED, EXPECTED))]
     if wrong:
         violations = [failure for failure in wrong if "violated" in failure["verdict"]]
-        is_decided = violations and not any(NOT_RUN in json.dumps(failure["verdict"]) for failure in violations)
+        is_decided = violations and not any(summary(failure).startswith((NOT_RUN, EXITED)) for failure in violations)
         return Result("failed" if is_decided else "undecided", "\n\n".join(map(page, wrong)), wrong[0]["seed"])
     if line["unknown"] or line["skipped"] or line["outcome"] not in ("ok", "violated") or len(failures) < len(line["kinds"]):
         return Result("undecided", why_undecided(line), line["first-unknown"])

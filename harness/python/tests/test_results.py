@@ -89,8 +89,9 @@ def test_no_test_passes_without_the_simulation(project: Project) -> None:
     project.write("invalid.toml", STACK + "colour = 1")
     project.write("stuck.toml", STACK.replace('ready = "listening"', 'ready = "never"'))
     project.write("limited.toml", STACK + "[script]\nlimits.threads = 1")
+    project.write("broken.toml", STACK + "[script]\nenv.PYTHONHOME = '/nowhere'")
     reasons = {"": "add `--stormglass", "missing.toml": "there is no", "invalid.toml": "colour", "stuck.toml": "ready"}
-    for file, reason in (reasons | {"limited.toml": "threads"}).items():
+    for file, reason in (reasons | {"limited.toml": "threads", "broken.toml": "encodings"}).items():
         session = project.pytest(f"--stormglass={file}")
         assert session.outcomes == {"test_plain": "failure", "test_excused": "failure"}, file
         assert reason in session.texts["test_plain"], file
