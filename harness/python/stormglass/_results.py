@@ -32,7 +32,7 @@ class Batch:
     def __init__(self, command: list[str], folder: Path, tests: list[str]) -> None:
         self._waiting, self._results = list(tests), dict[str, Result]()
         self._errors = tempfile.TemporaryFile()  # noqa: SIM115 - `close` closes it.
-        words = [*command, *(f"--test={test}" for test in tests)]
+        words = [*command, *(f"--script-test={test}" for test in tests)]
         self._process = subprocess.Popen(words, cwd=folder, stdin=subprocess.DEVNULL, stdout=subprocess.PIPE, stderr=self._errors)
 
     def has(self, test: str) -> bool:

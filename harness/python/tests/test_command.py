@@ -1,4 +1,4 @@
-"""`run --test`, on which the plugin is built, with a script in another language."""
+"""`run --script-test`, on which the plugin is built, with a script in another language."""
 
 import json
 import resource
@@ -25,7 +25,7 @@ program.slow = { nodes = 1, command = ["python3", "-Sc", "import time; sum(range
 def test_each_test_has_its_own_result_and_plan(project: Project) -> None:
     project.write("shell.toml", STACK + SCRIPT)
     names = ["pass", "true", ' it\'s "1" {name} ${HOME} ', "x" * 300]
-    tests = shlex.join(f"--test={name}" for name in names)
+    tests = shlex.join(f"--script-test={name}" for name in names)
     status, output = project.run(f"stormglass run shell.toml --seeds 15..17 --format json --html pages {tests}")
     lines = [json.loads(line) for line in output.split("\n") if line.startswith("{")]
     assert status == 1
@@ -42,7 +42,7 @@ def test_each_test_has_its_own_result_and_plan(project: Project) -> None:
 
 
 def test_a_scenario_without_a_script_has_no_tests(project: Project) -> None:
-    status, output = project.run("stormglass run stack.toml --test one")
+    status, output = project.run("stormglass run stack.toml --script-test one")
     assert status == 2 and "has no table `[script]`" in output
 
 
@@ -51,7 +51,7 @@ def test_tests_share_one_boot(project: Project) -> None:
 
     def seconds_of_cpu(tests: int) -> float:
         before = resource.getrusage(resource.RUSAGE_CHILDREN).ru_utime
-        status, output = project.run("stormglass run slow.toml --jobs 1 --seeds 1..2" + " --test pass" * tests)
+        status, output = project.run("stormglass run slow.toml --jobs 1 --seeds 1..2" + " --script-test pass" * tests)
         assert status == 0 and f"{tests} run" in output, output
         return resource.getrusage(resource.RUSAGE_CHILDREN).ru_utime - before
 

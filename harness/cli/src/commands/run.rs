@@ -42,7 +42,7 @@ pub(crate) struct Run {
     #[arg(long, value_name = "KEY=VALUE", requires = "scenarios")]
     set: Vec<Override>,
     /// Run this test of the script, which gets the name as STORMGLASS_TEST. Can be repeated: the tests share their boot, and each has its own result
-    #[arg(long = "test", value_name = "NAME", requires = "scenarios", conflicts_with_all = ["kept", "engine"])]
+    #[arg(long = "script-test", value_name = "NAME", requires = "scenarios", conflicts_with_all = ["kept", "engine"])]
     tests: Vec<String>,
     #[command(flatten)]
     jobs: Jobs,

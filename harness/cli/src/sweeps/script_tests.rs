@@ -1,4 +1,4 @@
-//! `run --test`: a sweep for each test of a script. They run together, so that they share their boots.
+//! `run --script-test`: a sweep for each test of a script. They run together, so that they share their boots.
 
 use std::ops::ControlFlow;
 use std::sync::atomic::Ordering;
@@ -32,7 +32,9 @@ pub(crate) fn load(
 ) -> Result<Vec<Loaded>, UsageError> {
     if !loaded.scenario.open().is_ok_and(|it| it.script.is_some()) {
         let name = &loaded.scenario.name;
-        return Err(UsageError::new(format!("`{name}` has no table `[script]`, which `--test` needs")));
+        return Err(UsageError::new(format!(
+            "`{name}` has no table `[script]`, which `--script-test` needs"
+        )));
     }
     let load = |test: &String| {
         // An override trims its value, and reads it as TOML if it can.

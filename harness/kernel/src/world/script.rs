@@ -73,7 +73,7 @@ impl Steps<'_> {
                     let (mut fault, at) = (drawn.clone(), now + (offset - from));
                     (fault.at, fault.until) = (at, until.min(at + drawn.until.since(drawn.at)));
                     fault.id += round * REPEATED;
-                    faults.push(self.schedule_fault((round == 0).then_some(index), fault));
+                    faults.push(self.schedule_fault((round == 0).then_some(index), &fault));
                 }
             }
         }
@@ -237,7 +237,7 @@ impl Steps<'_> {
             .ok_or_else(|| format!("a script can begin at most {MOST_STEPS} faults"))
     }
 
-    fn schedule_fault(&mut self, index: Option<usize>, fault: OpenPlannedFault) -> usize {
+    fn schedule_fault(&mut self, index: Option<usize>, fault: &OpenPlannedFault) -> usize {
         let (id, index) = (self.id_of(fault.id), self.add_to_plan(index, fault.clone()));
         self.world.schedule(fault.at, id, ControlEvent::BeginFault { fault: index as u32 });
         if !fault.inject.waits_for_leader() && fault.after.is_none() {

@@ -31,7 +31,7 @@ pub(super) fn take(words: &[String], member: &Member, cx: &mut Cx<'_>) -> bool {
             cx.emit(Event::Emitted { host, kind, json, text });
         }
         [verb, place, message] if verb == "panic" => {
-            cx.emit(Event::Panicked(Failure::new(message, Some(place))))
+            cx.emit(Event::Panicked(Failure::new(message, Some(place))));
         }
         [verb, text] if verb == "warn" => cx.emit(Event::Warning(printable(text.as_bytes()))),
         _ => return false,
