@@ -108,12 +108,12 @@ ci-test:
     python3 -B -m unittest discover .ci/steps
     python3 -B -m unittest discover .ci/releases
 
-# Tests the plugin for pytest, and follows its guide.
+# Tests the plugin for pytest, and follows its guide. `just dist-test` also runs the long tests.
 [group('test')]
 pytest-test *arguments:
     .ci/tools python
     cargo build -q
-    PATH="$(realpath "${CARGO_TARGET_DIR:-target}")/debug:$PATH" PYTHONPYCACHEPREFIX="$PWD/target/pycache" target/tools/python/bin/python -m pytest -p no:cacheprovider harness/python/tests {{arguments}}
+    PATH="$(realpath "${CARGO_TARGET_DIR:-target}")/debug:$PATH" PYTHONPYCACHEPREFIX="$PWD/target/pycache" target/tools/python/bin/python -m pytest -p no:cacheprovider harness/python/tests -k 'not test_long_' {{arguments}}
 
 # Runs the tests that need promtool.
 [group('test')]

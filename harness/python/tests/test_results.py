@@ -56,7 +56,7 @@ def test_pytest_works_as_usual(project: Project) -> None:
     assert "XPASS(strict)" in session.texts["test_strict"] and "in teardown: OSError: left open" in session.texts["test_teardown"]
 
 
-def test_a_failure_has_its_seed_and_can_be_repeated_and_kept(project: Project) -> None:
+def test_a_failure_has_its_seed_and_can_be_repeated(project: Project) -> None:
     project.write_tests("""
         def test_first(stormglass):
             with stormglass.pause("idle"):
@@ -73,7 +73,15 @@ def test_a_failure_has_its_seed_and_can_be_repeated_and_kept(project: Project) -
     for label in "pytest", "replay":
         status, output = project.run(command(page, label))
         assert status == 1 and moment in output, output
-    assert project.run(command(page, "keep"))[0] == 0
+
+
+def test_long_a_failure_can_be_kept(project: Project) -> None:
+    project.write_tests("""
+        def test_first(stormglass):
+            with stormglass.pause("idle"):
+                assert count() == 2
+    """)
+    assert project.run(command(project.pytest().texts["test_first"], "keep"))[0] == 0
     assert project.run("stormglass run --kept")[0] == 1
     project.write("counter.py", (project.folder / "counter.py").read_text().replace('b"x"', 'b"xx"'))
     assert project.run("stormglass run --kept")[0] == 0
