@@ -134,10 +134,10 @@ impl<S: System> AsyncContext<S> {
 
     /// Sleeps for `span`, measured by the monotonic clock. A sleep of zero lets other tasks run.
     pub fn sleep(&self, span: Duration) -> Sleep<S> {
-        Sleep::until(self.clone(), self.elapsed() + span)
+        Sleep::lasting(self.clone(), span)
     }
 
-    /// Sleeps until the monotonic clock reaches `deadline`.
+    /// Sleeps until the monotonic clock reaches `deadline`. If it has, the sleep is ready at once.
     pub fn sleep_until(&self, deadline: Time) -> Sleep<S> {
         Sleep::until(self.clone(), deadline)
     }
@@ -298,7 +298,7 @@ impl<S: System> AsyncContext<S> {
         let mailbox = &mut *self.mailbox.borrow_mut();
         mailbox.waiting.polls_once = cx.behaviours().polls_once && !mailbox.waiting.has_spawned;
         mailbox.waiting.for_input.wake();
-        mailbox.sleeps.yields = 0;
+        (mailbox.sleeps.yields, mailbox.sleeps.overdue) = (0, 0);
         mailbox.step.begin(cx);
     }
 

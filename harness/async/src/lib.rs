@@ -88,7 +88,7 @@
 //! Channels, locks and combinators of other crates work too, if they need no runtime. The `select!` macros of tokio and futures draw from a generator that no
 //! seed controls, so use `biased;` or `select_biased!`.
 //!
-//! Computing takes no virtual time, so a task that only yields would stop the clock. Therefore the fifth sleep in one step that is already over lasts a
+//! Computing takes no virtual time, so a task that only yields would stop the clock. Therefore the fifth sleep of zero in one step lasts a
 //! millisecond, and tasks that have woken each other a thousand times in one step continue a millisecond later.
 //!
 //! [`blocking()`] runs code that is not async, such as a storage engine, on the disk of the node.

@@ -6,13 +6,15 @@ use std::task::{Context, Poll, Waker};
 
 use pin_project_lite::pin_project;
 use stormglass_core::system::System;
-use stormglass_core::time::Time;
+use stormglass_core::time::{Duration, Time};
 
 use crate::context::AsyncContext;
 use crate::tasks::REST;
 
 /// This many sleeps that are already over yield within one step. Further ones let time pass, or a loop of them would starve all inputs.
 const YIELDS: u32 = 4;
+/// This many deadlines that have passed are ready at once within one step, so that an overdue timer wins a race with a message. Further ones yield.
+const OVERDUE: u32 = 1_000;
 
 /// The deadlines of all sleeps, and the state of the timer.
 #[derive(Debug, Default)]
@@ -21,6 +23,8 @@ pub(crate) struct Sleeps {
     waiting: Vec<((Time, u64), Option<Waker>)>,
     /// How many sleeps have yielded in this step.
     pub(crate) yields: u32,
+    /// How many deadlines had passed before their sleeps began.
+    pub(crate) overdue: u32,
     last_id: u64,
     /// The deadline that the timer is set to.
     pub(crate) timer_deadline: Option<Time>,
@@ -76,18 +80,24 @@ pub struct Sleep<S: System> {
     /// The id of this sleep, after the first poll.
     id: Option<u64>,
     has_yielded: bool,
+    /// Whether it was given a span, and not a deadline.
+    is_span: bool,
 }
 
 impl<S: System> Sleep<S> {
     pub(crate) fn until(context: AsyncContext<S>, deadline: Time) -> Sleep<S> {
-        Sleep { context, deadline, id: None, has_yielded: false }
+        Sleep { context, deadline, id: None, has_yielded: false, is_span: false }
+    }
+
+    pub(crate) fn lasting(context: AsyncContext<S>, span: Duration) -> Sleep<S> {
+        Sleep { deadline: context.elapsed() + span, context, id: None, has_yielded: false, is_span: true }
     }
 }
 
 impl<S: System> Future for Sleep<S> {
     type Output = ();
     fn poll(mut self: Pin<&mut Self>, cx: &mut Context<'_>) -> Poll<()> {
-        let Sleep { context, deadline, id, has_yielded } = &mut *self;
+        let Sleep { context, deadline, id, has_yielded, is_span } = &mut *self;
         let waker = (!context.is_main(cx.waker())).then(|| cx.waker().clone());
         if let Some(id) = *id {
             return context.sleeps(|sleeps| match sleeps.find((*deadline, id)) {
@@ -100,7 +110,11 @@ impl<S: System> Future for Sleep<S> {
         }
         let now = context.elapsed();
         if now >= *deadline {
-            if *has_yielded || context.polls_once() {
+            let is_overdue = |sleeps: &mut Sleeps| {
+                sleeps.overdue += 1;
+                sleeps.overdue <= OVERDUE
+            };
+            if *has_yielded || context.polls_once() || !*is_span && context.sleeps(is_overdue) {
                 return Poll::Ready(());
             }
             *has_yielded = context.sleeps(|sleeps| {

@@ -31,6 +31,7 @@ mod error;
 mod faults;
 mod guest;
 mod names;
+mod panics;
 #[cfg_attr(all(target_os = "linux", target_arch = "x86_64"), path = "hosts/linux.rs")]
 #[cfg_attr(not(all(target_os = "linux", target_arch = "x86_64")), path = "hosts/unsupported.rs")]
 mod platform;

@@ -55,6 +55,9 @@ class OneTest:
         if not items:
             advice = "its id must not depend on variables, paths, the time or random numbers"
             self._steps.fail(f"{NOT_RUN}pytest does not find `{self._node_id}` inside the simulation; {advice}", None)
+        # The pytest outside has judged these marks, with the variables of the user.
+        for node in items[0].listchain():
+            node.own_markers[:] = [mark for mark in node.own_markers if mark.name not in ("skip", "skipif")]
         # The test begins at the same moment, even if Python has needed more calls to start, such as without cached byte code.
         time.sleep(1 - time.monotonic() % 1)
 
@@ -103,6 +106,8 @@ def has_passed(node_id: str, steps: Steps) -> bool:
     usual = ["--rootdir=.", "--override-ini=addopts=", "--tb=short", "--color=no", "--quiet"]
     # The real cache changes with each session, and would change the run.
     usual.append("--override-ini=cache_dir=/tmp/pytest-cache")
+    # Warnings stay inside, so this one must not be a mere warning.
+    usual += ["-W", "error::pytest.PytestUnhandledThreadExceptionWarning"]
     status = pytest.main([*usual, str(plugin.file), *sys.argv[1:]], plugins=[plugin])
     return plugin.has_passed and status in (pytest.ExitCode.OK, pytest.ExitCode.TESTS_FAILED)
 

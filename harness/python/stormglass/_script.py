@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import math
 import reprlib
-from collections.abc import Callable, Iterable
+from collections.abc import Awaitable, Callable, Iterable
 from time import monotonic, sleep
 from types import TracebackType
 from typing import TYPE_CHECKING, TypeVar
@@ -173,6 +173,8 @@ class Script:
             if waited >= self._patience:
                 self._steps.give_up(f"the script has waited {self._patience:g}s for its condition\nit was {reprlib.repr(result)}")
             sleep(POLLING)
+        if isinstance(result, Awaitable):
+            raise TypeError("the condition of `until` must be an ordinary function, and not an async one")
         return result
 
     def set_patience(self, seconds: float) -> None:

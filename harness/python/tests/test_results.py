@@ -125,3 +125,25 @@ def test_no_test_passes_without_reaching_its_end(project: Project) -> None:
     session = project.pytest()
     assert list(session.outcomes.values()) == ["failure"] * 4
     assert ["has not run" in text for text in session.texts.values()] == [False, True, True, True]
+
+
+def test_nothing_is_lost_on_the_way_inside(project: Project) -> None:
+    project.write_tests("""
+        import os
+        import threading
+
+        @pytest.mark.skipif(os.getcwd() == "/project", reason="only outside")
+        def test_gated(stormglass):
+            assert False
+
+        def test_thread(stormglass):
+            thread = threading.Thread(target=lambda: 1 / 0)
+            thread.start()
+            thread.join()
+
+        def test_async_condition(stormglass):
+            async def never(): return False
+            stormglass.until(never)
+    """)
+    status, output = project.run("pytest --stormglass stack.toml")
+    assert status == 1 and "3 failed" in output, output

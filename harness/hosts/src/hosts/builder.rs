@@ -25,6 +25,8 @@ use super::test::{Body, Checks, Closures, EARLIER_RUNS, Monitor, Node, is_inside
 use super::{Result, Script, guest, platform};
 
 const SEEDS: u64 = 32;
+/// After the recovery, clients have this long to show that they are served.
+const LAST_PHASE: Duration = Duration::from_secs(5);
 
 type Edit = Box<dyn FnOnce(Scenario) -> Scenario>;
 
@@ -193,16 +195,17 @@ impl<O: Value + Operations, R: Value> Hosts<O, R> {
         self.profile = profile;
     }
 
-    /// Sets how long the hosts may take to serve again after the last fault. The default is 10 seconds.
+    /// Sets how long the hosts may take to serve again after the last fault. A round or an operation may then take 40 % of this. The default is 10 seconds.
     pub fn recovers_within(&mut self, span: Duration) {
         self.scenario(move |mut it| {
             // The default of a scenario would be replaced.
             it.phases.settle = virtual_time(span + Duration::from_millis(1));
+            it.phases.finish = it.phases.settle / 2;
             it
         });
     }
 
-    /// Makes the test pass only if a run violates this check: the name of a monitor or a judge, `linearizable`, `recovers`, `script`, `keeps-running` or
+    /// Makes the test pass only if a run violates this check: the name of a monitor or a judge, `linearizable`, `recovers`, `stays-served`, `script`, `keeps-running` or
     /// `no-panics`.
     pub fn expect_violation(&mut self, check: &str) {
         let expect = Expect::ViolatedBy(vec![check.to_owned()]);
@@ -279,13 +282,17 @@ impl<O: Value + Operations, R: Value> Hosts<O, R> {
         let mut nemesis = Nemesis { profile: self.profile, ..Nemesis::default() };
         let spared = [Kind::ClientDeath, Kind::StaleClient].into_iter().filter(|_| self.has_rounds);
         nemesis.except = spared.filter(|&kind| self.profile.kinds().any(|drawn| drawn == kind)).collect();
-        let scenario = Scenario::named(name)
+        let mut scenario = Scenario::named(name)
             .system("programs")
             .seeds(SEEDS)
             .nodes(self.closures.nodes.iter().map(|(_, node)| node.count() as u32).sum::<u32>())
             .clients(self.closures.client_count() as u32)
             .nemesis(nemesis);
-        if self.closures.clients.is_empty() { scenario } else { scenario.workload(self.workload.clone()) }
+        if self.closures.clients.is_empty() {
+            return scenario;
+        }
+        scenario.phases.finish = virtual_time(LAST_PHASE);
+        scenario.workload(self.workload.clone())
     }
 }
 

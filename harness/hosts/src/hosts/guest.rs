@@ -6,7 +6,8 @@ use std::{env, panic, process};
 use stormglass_core::history::Outcome;
 use stormglass_sim::sim::Value;
 
-use super::error::{Error, Result, place};
+use super::error::{Error, Result};
+use super::panics;
 use super::platform::{ask, ask_now, tell};
 use super::test::{Body, CLOSURE, Closures, Node, PANICKED};
 
@@ -21,20 +22,15 @@ pub(super) fn run(closures: Closures) -> ! {
         );
         process::exit(2)
     };
-    panic::set_hook(Box::new(move |panic| {
-        let (message, place) =
-            (panic.payload_as_str().unwrap_or("a panic"), panic.location().map(place).unwrap_or_default());
-        match is_script {
-            // The script ends there, so no answer comes.
-            true => drop(ask_now(&["--at", &place, "fail", message])),
-            false => tell(&["panic", &place, message]),
-        }
-    }));
+    if name.starts_with("host ") {
+        env::set_current_dir("/data").expect("every host has this folder");
+    }
+    panics::report(is_script);
     let runtime =
         tokio::runtime::Builder::new_current_thread().enable_all().build().expect("a runtime can start");
     let whole = async {
         match body().await {
-            Ok(()) if is_script => process::exit(0),
+            Ok(()) if is_script => drop(ask_now(&["return"])),
             Err(Error { text, place }) if is_script => {
                 drop(ask_now(&["--at", &place, "fail", &format!("the script returns {text}")]))
             }

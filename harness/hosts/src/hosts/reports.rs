@@ -9,16 +9,27 @@ use stormglass_core::system::Role;
 use super::platform::tell;
 use super::test::is_inside;
 
-/// Reports an event to [monitors](super::Hosts::monitor), to the [script](super::Script::event) and to the story. Outside of a simulation, it does nothing.
+/// Reports an event to [monitors](super::Hosts::monitor), to the [script](super::Script::event) and to the story. It travels as JSON. Outside of a simulation, it does nothing.
 ///
 /// # Panics
 /// If the event cannot be written as JSON.
 #[track_caller]
-#[expect(clippy::needless_pass_by_value, reason = "a reference would be another type of event")]
+#[allow(clippy::needless_pass_by_value, reason = "most events are made for this call")]
 pub fn emit<E: Serialize + Debug + 'static>(event: E) {
     if is_inside() {
         let json = serde_json::to_string(&event).expect("an event must have a form in JSON");
-        tell(&["emit", type_name::<E>(), &json, &format!("{event:?}")]);
+        let (kind, text) = (type_name::<E>().trim_start_matches('&'), format!("{event:?}"));
+        if json.contains("null")
+            && text.split(|it: char| !it.is_alphanumeric()).any(|word| ["inf", "NaN"].contains(&word))
+        {
+            tell(&[
+                "warn",
+                &format!(
+                    "an event of the type `{kind}` has a number that is not finite, which arrives as `null`"
+                ),
+            ]);
+        }
+        tell(&["emit", kind, &json, &text]);
     }
 }
 

@@ -31,7 +31,6 @@ pub struct Script {
     patience: Arc<Mutex<Duration>>,
 }
 
-#[expect(clippy::needless_pass_by_value, reason = "references are names too")]
 impl Script {
     pub(super) fn new() -> Script {
         Script { patience: Arc::new(Duration::from_nanos(PATIENCE.as_nanos()).into()) }
@@ -144,7 +143,7 @@ impl Script {
         wait(&["log", &hosts.list(), pattern])
     }
 
-    /// Waits until these hosts listen on a port. A closure that has never done so is ready half a second after its start.
+    /// Waits until these hosts are ready. A closure is ready when it has bound a port since its start.
     #[track_caller]
     pub fn ready<N: Names>(&self, hosts: N) -> impl Future<Output = ()> + use<N> {
         let answer = wait(&["ready", &hosts.list()]);

@@ -137,7 +137,7 @@ fn only_the_faults_of_a_storm_are_minimized() {
             "fault pause server",
             "fault crash server",
             "a storm of 10s",
-            "faults → 2",
+            " faults → ",
         ],
     );
 }

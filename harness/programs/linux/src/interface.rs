@@ -78,6 +78,8 @@ pub struct HostConfig {
     pub reached: Option<Inside>,
     /// Whether programs can [ask](Notice::Asked) the simulation.
     pub has_channel: bool,
+    /// Until a program has asked its first question, `getrandom` takes its bytes from these numbers instead of those of the run.
+    pub first_draws: Option<Draws>,
 }
 
 /// A real folder with the files of an image.
@@ -170,6 +172,7 @@ impl Config {
                 assertion_files: Vec::new(),
                 reached: None,
                 has_channel: false,
+                first_draws: None,
             },
         }
     }

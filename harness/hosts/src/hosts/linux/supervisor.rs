@@ -15,7 +15,7 @@ use toml::{Table, Value};
 use crate::hosts::test::{CLOSURE, Checks, Closures, EARLIER_RUNS, Node, PANICKED};
 
 /// Hosts do not inherit the variables that begin with these words, in any case. They belong to the harness, or lead out of the simulation.
-const NOT_INHERITED: [&str; 14] = [
+const NOT_INHERITED: [&str; 15] = [
     "STORMGLASS_",
     "NEXTEST",
     "__NEXTEST",
@@ -30,6 +30,7 @@ const NOT_INHERITED: [&str; 14] = [
     "PWD",
     "OLDPWD",
     "HOSTNAME",
+    "TERM",
 ];
 
 /// `wrap` converts the workload of the scenario.

@@ -16,6 +16,7 @@ mod readiness;
 mod refusals;
 mod roles;
 mod script;
+mod served;
 mod services;
 mod set_up;
 pub(crate) mod system;

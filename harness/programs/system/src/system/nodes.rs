@@ -142,6 +142,11 @@ impl ProgramNode {
         matches!(self.service.stage, Stage::Running(_))
     }
 
+    /// Whether it is a closure that counts as ready only because it has run for a while.
+    pub(crate) fn is_silent_closure(&self) -> bool {
+        self.launch().is_test() && !self.has_ready_pattern() && !self.service.incarnation.has_listened
+    }
+
     pub(crate) fn listens(&self) -> bool {
         !self.host.listening_ports().is_empty()
     }

@@ -123,6 +123,12 @@ fn a_cancelled_wait_does_not_fail_the_script() {
 }
 
 #[test]
+fn an_abandoned_wait_causes_a_warning() {
+    let report = run(&counters(), "s --at test.sh:1 log db never & sleep 1");
+    assert!(report.figures.iter().any(|it| it.name.contains("has ended before its wait at test.sh:1 did")));
+}
+
+#[test]
 fn a_failed_step_ends_the_run_with_its_reason() {
     for (script, parts) in [
         (

@@ -28,7 +28,8 @@ type Action<S> = Box<dyn FnOnce(&mut Director<'_, S>)>;
 type Probe<S> = RefCell<dyn FnMut(&mut Director<'_, S>) -> bool>;
 
 /// What a client carries if it runs a script. As a closure, it is compiled only for tests that have one.
-pub(super) struct Hook(pub(super) Box<dyn Fn(&mut dyn Any)>);
+pub(super) struct Hook(pub(super) Direct);
+type Direct = Box<dyn Fn(&mut dyn Any)>;
 
 /// The [`System::SCRIPT`] of a test.
 pub(in crate::sim) fn direct<S: System<Client = AsyncProcess<S>>>(world: &mut dyn Any) {

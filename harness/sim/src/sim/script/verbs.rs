@@ -50,7 +50,6 @@ pub struct Script<M: Message, O: Value = Round, R: Value = u64> {
     clients: Rc<[ClientId]>,
 }
 
-#[expect(clippy::needless_pass_by_value, reason = "references are members too")]
 impl<M: Message, O: Value, R: Value> Script<M, O, R> {
     /// The other clients, in the order in which the test added them.
     #[must_use]

@@ -31,7 +31,6 @@ impl<M: Message, O: Value, R: Value> Script<M, O, R> {
 
     /// Waits until one of these nodes has the role.
     #[track_caller]
-    #[expect(clippy::needless_pass_by_value, reason = "references are members too")]
     pub fn role_among(&self, role: Role, nodes: impl Members) -> impl Future<Output = NodeId> {
         self.holder(
             Location::caller(),

@@ -46,6 +46,7 @@ pub(crate) fn read(os: &mut Os) -> bool {
             has_made_room |= !is_complete;
         }
         if let Some(bytes) = question.take_if(|_| is_complete) {
+            os.config.host.first_draws = None;
             let text = String::from_utf8_lossy(&bytes);
             os.report
                 .notices

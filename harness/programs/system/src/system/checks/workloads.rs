@@ -27,7 +27,7 @@ use stormglass_subject::{Judgement, SystemUnderTest, WholeRun, linearizable_kv_l
 
 use super::progress::{ABOUT_EVERY_KIND, ABOUT_FINAL_READS, FINAL_READS, every_kind_recovers, final_reads};
 use super::system::CheckedSystem;
-use super::{assertions, changes, checker, commands, eventual, monitors, set_up};
+use super::{assertions, changes, checker, commands, eventual, monitors, served, set_up};
 use crate::system::settings::promises::Promises;
 use crate::system::settings::test::TestCode;
 use crate::system::workloads::kind::WorkloadKind;
@@ -36,7 +36,7 @@ use histories::{AnyHistory, CONVERGES, renamed, successes, typed, violated_by};
 
 /// The user's checker may also demand something after the settle phase.
 pub(crate) const FACTS: CheckFacts = CheckFacts {
-    about_service: &[CONVERGES, weights::CHECK],
+    about_service: &[CONVERGES, weights::CHECK, served::CHECK],
     due_after_settling: &[
         queues::KEPT,
         queues::REDELIVERY,
@@ -78,11 +78,12 @@ pub(crate) fn judged<S: CheckedSystem>(promises: &Promises) -> SystemUnderTest<S
     }
 }
 
-/// Adds the judges of a test in Rust.
+/// Adds the judges of a test in Rust, and the check of its clients.
 pub(crate) fn with_judges_of<S: CheckedSystem>(
     test: &TestCode,
     system: SystemUnderTest<S>,
 ) -> SystemUnderTest<S> {
+    let system = system.partly_judged_by(served::CHECK, served::ABOUT, served::judge);
     test.judges.iter().cloned().fold(system, |system, (name, judge)| {
         system.judged_by(name, "a check of this test", move |history| {
             let op = |op: &Operation| {

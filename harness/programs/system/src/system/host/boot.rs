@@ -1,6 +1,7 @@
 //! Turns the settings of a program into the machine, the files and the commands of one host.
 
 use stormglass_core::behaviours::Behaviours;
+use stormglass_core::random::{CausalId, Draws, Purpose};
 use stormglass_linux::{Command, Config};
 
 use super::member::Member;
@@ -39,6 +40,9 @@ impl Launch {
             (behaviours, self.user.clone(), self.is_ext4);
         (host.neighbourhood, host.date) = (member.neighbourhood(), member.settings.date());
         host.has_channel = member.runs_script() || self.is_test();
+        // Clients are known by their order, so they must agree on it even if a hash table decides it.
+        let is_client = self.is_test() && member.address.client().is_some() && !member.runs_script();
+        host.first_draws = is_client.then(|| Draws::new(CausalId::from_u64(0), Purpose::Node));
         host.listings = member.settings.listings.clone();
         host.logs = self.logs.iter().map(|(_, template)| template.text(member)).collect();
         host.logs.extend((!behaviours.logs_only_output).then(|| USUAL_LOGS.to_owned()));
@@ -107,9 +111,8 @@ impl Launch {
                 .environment
                 .extend(test.environment.iter().filter(|(name, _)| !self.env.contains_key(name)).cloned());
             command.has_input = false;
-            if member.address.client().is_some() {
-                PROJECT.clone_into(&mut command.folder);
-            }
+            // The code before the closures finds its files, as it does outside.
+            PROJECT.clone_into(&mut command.folder);
         }
         command
     }

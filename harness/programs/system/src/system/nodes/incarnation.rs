@@ -30,6 +30,8 @@ pub(crate) struct Incarnation {
     pub(crate) began: Time,
     pub(crate) role: Role,
     pub(crate) is_ready: bool,
+    /// Whether it has bound a port at any time.
+    pub(crate) has_listened: bool,
     /// The ports on which the host listened when the program became ready.
     pub(crate) ports: Vec<u16>,
     /// When it last reported an error of its disk.
@@ -57,6 +59,7 @@ impl Incarnation {
             began,
             role,
             is_ready: false,
+            has_listened: false,
             ports: Vec::new(),
             disk_failed: None,
             disk_reported: None,

@@ -48,6 +48,7 @@ impl ProgramNode {
                     cx.emit(Event::Exited { what, facts, evidence: self.host.evidence_of_crash() });
                 }
                 (ProcessEvent::Listening, Stage::Running(_)) if !self.has_ready_pattern() => {
+                    self.service.incarnation.has_listened = true;
                     self.become_ready(cx);
                     if self.service.incarnation.ports.is_empty() && self.group().restart.is_some() {
                         self.service.incarnation.ports = self.host.listening_ports();

@@ -25,6 +25,7 @@ pub(super) enum Order {
         text: String,
         ends_wait: bool,
     },
+    Warn(String),
     End(Option<Failure>),
 }
 
@@ -33,8 +34,8 @@ pub(super) enum Order {
 pub(super) enum Request {
     Step(u64, Vec<String>),
     Withdrawn(u64),
-    /// With the failure, unless its status was 0.
-    Exited(Option<Failure>),
+    /// With its failure, if it has one.
+    Ended(Option<Failure>),
 }
 
 #[derive(Clone, Default)]
@@ -62,6 +63,7 @@ impl ScriptProcess {
                     self.host.answer(question, &text);
                     self.host.head_start = if ends_wait { REACTION } else { self.host.head_start };
                 }
+                Order::Warn(text) => cx.emit(Event::Warning(text)),
                 Order::End(failure) => {
                     self.has_ended = true;
                     cx.emit(Event::ScriptEnded(failure));
@@ -85,6 +87,10 @@ impl ScriptProcess {
         for event in events {
             match event {
                 ProcessEvent::Line(_, _, line) | ProcessEvent::Logged(line) => self.host.log(line, cx),
+                // A closure says so, because an exit of the code that it tests must not look like its end.
+                ProcessEvent::Asked(_, words) if launch.is_test() && words == ["return"] => {
+                    self.requests.push(Request::Ended(None))
+                }
                 ProcessEvent::Asked(number, words) => self.requests.push(Request::Step(number, words)),
                 ProcessEvent::Withdrawn(number) => self.requests.push(Request::Withdrawn(number)),
                 ProcessEvent::Exited(job, exit) if Some(job) == self.job => {
@@ -94,9 +100,12 @@ impl ScriptProcess {
                         .map(|line| format!(" after `{}`", excerpt(line)))
                         .unwrap_or_default();
                     let (message, evidence) = (format!("the script {exit}{last}"), evidence.quoted());
-                    let failure =
-                        (exit != Exit::Status(0)).then_some(Failure { message, place: None, evidence });
-                    self.requests.push(Request::Exited(failure));
+                    let failure = (exit != Exit::Status(0) || launch.is_test()).then_some(Failure {
+                        message,
+                        place: None,
+                        evidence,
+                    });
+                    self.requests.push(Request::Ended(failure));
                 }
                 _ => {}
             }

@@ -98,10 +98,21 @@ impl Stage {
             match request {
                 Request::Step(question, words) => self.take_step(question, &words, world)?,
                 Request::Withdrawn(question) => self.waits.retain(|wait| wait.question != Some(question)),
-                Request::Exited(None) => {
+                Request::Ended(None) => {
+                    let places = self
+                        .waits
+                        .iter()
+                        .map(|it| it.place.as_deref().map(|place| format!(" at {}", excerpt(place))));
+                    let warning = |place: Option<String>| {
+                        Order::Warn(format!(
+                            "the script has ended before its wait{} did",
+                            place.unwrap_or_default()
+                        ))
+                    };
+                    self.process.orders.extend(places.map(warning));
                     return Err(world.steps().heal().err().map(|why| Failure::new(&why, None)));
                 }
-                Request::Exited(failure) => return Err(failure),
+                Request::Ended(failure) => return Err(failure),
             }
         }
         let mut index = 0;
@@ -202,7 +213,7 @@ impl Stage {
             Step::End(fault) => world.steps().end(fault)?,
             Step::Heal => world.steps().heal()?,
             Step::Settle { message, is_delivered } => {
-                world.settle(self.messages.id(message)?, is_delivered)?
+                world.settle(self.messages.id(message)?, is_delivered)?;
             }
             Step::Patience(span) => self.patience = span,
             Step::Note(text) => announce(&excerpt(text), place, world),

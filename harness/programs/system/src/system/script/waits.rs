@@ -2,6 +2,7 @@
 
 use stormglass_core::id::{Address, NodeId};
 use stormglass_core::random::CausalId;
+use stormglass_core::system::Role;
 use stormglass_core::time::{Duration, Time};
 use stormglass_kernel::internal::{Director, Held};
 
@@ -71,7 +72,7 @@ impl Wait {
                 }
             }
             Goal::Ready(nodes) => {
-                let is_ready = nodes.iter().all(|&node| hindrance(world.node(node), self.changed).is_none());
+                let is_ready = nodes.iter().all(|&node| self.hindrance(world.node(node)).is_none());
                 let names = || Vec::from_iter(nodes.iter().map(NodeId::to_string)).join(", ");
                 return is_ready.then(|| Found {
                     answer: String::new(),
@@ -92,6 +93,20 @@ impl Wait {
         Some(Found { answer: answer + "\n", story })
     }
 
+    /// Why a node is not ready, if it is not. `None` stands for one that is down.
+    fn hindrance(&self, node: Option<&ProgramNode>) -> Option<String> {
+        let Some(node) = node else { return Some("is down".to_owned()) };
+        match node.awaits() {
+            _ if self.question.is_some() && node.is_silent_closure() => Some("listens on no port".to_owned()),
+            Some(awaited) => Some(format!("waits for {}", awaited.what)),
+            None if node.role() == Role::STOPPED => Some("has stopped".to_owned()),
+            None => node
+                .last_probe()
+                .filter(|&probe| probe < self.changed)
+                .map(|_| "waits for its next health check".to_owned()),
+        }
+    }
+
     /// The failure at its deadline.
     pub(super) fn failure(&self, world: &mut Director<'_, impl HostSystem<Node = ProgramNode>>) -> Failure {
         let mut seen = Vec::new();
@@ -107,8 +122,7 @@ impl Wait {
             }
             Goal::Event(kind) => format!("an event of the type `{kind}`"),
             Goal::Ready(nodes) => {
-                let why =
-                    |&node: &NodeId| Some(format!("{node} {}", hindrance(world.node(node), self.changed)?));
+                let why = |&node: &NodeId| Some(format!("{node} {}", self.hindrance(world.node(node))?));
                 seen.extend(nodes.iter().filter_map(why));
                 "its nodes to be ready".to_owned()
             }
@@ -159,19 +173,6 @@ impl Goal {
 impl Lines {
     pub(super) fn fits(&self, host: Address, entry: &Entry) -> bool {
         matches!(entry, Entry::Line(line) if self.hosts.contains(&host) && self.pattern.matches(line))
-    }
-}
-
-/// Why a node is not ready, if it is not. `None` stands for one that is down.
-fn hindrance(node: Option<&ProgramNode>, changed: Time) -> Option<String> {
-    let Some(node) = node else { return Some("is down".to_owned()) };
-    match node.awaits() {
-        Some(awaited) => Some(format!("waits for {}", awaited.what)),
-        None if node.role() == stormglass_core::system::Role::STOPPED => Some("has stopped".to_owned()),
-        None => node
-            .last_probe()
-            .filter(|&probe| probe < changed)
-            .map(|_| "waits for its next health check".to_owned()),
     }
 }
 
