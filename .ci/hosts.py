@@ -59,7 +59,10 @@ def compare_speed(crate: Path, option: str) -> None:
                 seconds[name].append(cpu_seconds(line, crate) / seeds)
         ours, theirs = map(statistics.median, seconds.values())
         profile = option or "default profile"
-        print(f"{profile}, {rate} requests a second: hosts {ours:.2f} s, turmoil {theirs:.2f} s, ratio {ours / theirs:.2f}", flush=True)
+        print(
+            f"{profile}, {rate} requests a second: hosts {ours:.2f} s, turmoil {theirs:.2f} s, ratio {ours / theirs:.2f}",
+            flush=True,
+        )
 
 
 def compare_builds(folder: Path) -> None:

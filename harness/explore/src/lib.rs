@@ -15,7 +15,7 @@
 mod names;
 mod threads;
 pub mod report;
-#[cfg(feature = "programs")]
+#[cfg(feature = "costly")]
 #[allow(missing_docs, clippy::missing_errors_doc, reason = "its items are hidden")]
 mod pattern;
 mod identity;
@@ -51,7 +51,7 @@ pub use explain::timeline::{LastSteps, milestones};
 pub use explain::{blame, incident, minimized, recording, shrink};
 pub use failure_groups::FailureGroups;
 pub use judging::outside::is_refusal;
-#[cfg(feature = "programs")]
+#[cfg(feature = "costly")]
 #[doc(hidden)]
 pub use pattern::Pattern;
 pub use registry::Registry;

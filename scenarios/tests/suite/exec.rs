@@ -32,7 +32,10 @@ fn outcome(command: &mut Command) -> (i32, String, String) {
 }
 
 fn stormglass(folder: &TempDir, line: &str) -> (i32, String, String) {
-    outcome(Command::new(STORMGLASS).args(line.split(' ')).current_dir(folder))
+    // With the variable of this test, the command would take itself for started by `cargo run`.
+    outcome(
+        Command::new(STORMGLASS).args(line.split(' ')).env_remove("CARGO_MANIFEST_DIR").current_dir(folder),
+    )
 }
 
 /// Runs the line that a search has printed.

@@ -88,7 +88,7 @@ fn minimize_once(
         let minimizing = Minimizing { trial, check, options, save };
         match trial.system.facts().is_costly {
             false => minimizing.cheap(),
-            true if cfg!(feature = "programs") => minimizing.costly(Checkpoints::of_hosts()),
+            true if cfg!(feature = "costly") => minimizing.costly(Checkpoints::of_hosts()),
             true => Err(Problem::new(
                 "system",
                 "only the crate `stormglass` can minimize a system whose runs are costly",
@@ -276,7 +276,7 @@ fn for_one_check(trial: &Trial, check: &str) -> OpenPlan {
 pub(crate) fn blame(trial: Trial, check: &str, forks: &Forks<'_>) -> Option<Blame> {
     let trial = only_for(trial, check);
     fresh_thread::run(&*trial.system, || {
-        if cfg!(feature = "programs") && trial.system.facts().is_costly && trial.setup.engine.is_none() {
+        if cfg!(feature = "costly") && trial.system.facts().is_costly && trial.setup.engine.is_none() {
             let mut checkpoints = Checkpoints::of_hosts();
             let found = resume_check(&trial, check, &mut |trial| checkpoints.resume_hosts(trial)).finding?;
             return Some(CostlyBlame::new(&trial, check, found.at, forks, &mut checkpoints.hosts).blame());

@@ -73,13 +73,13 @@ pub(super) fn read(
     scenario.known.iter().enumerate().map(read).collect()
 }
 
-#[cfg(feature = "programs")]
+#[cfg(feature = "costly")]
 pub(crate) fn compile(pattern: &str, path: &str) -> Result<Matcher, Problem> {
     let pattern = crate::pattern::Pattern::new(pattern, path)?;
     Ok(Box::new(move |line| pattern.matches(line)))
 }
 
-#[cfg(not(feature = "programs"))]
+#[cfg(not(feature = "costly"))]
 pub(crate) fn compile(_: &str, path: &str) -> Result<Matcher, Problem> {
     Err(Problem::new(path, "only the crate `stormglass` has regular expressions"))
 }

@@ -32,7 +32,7 @@ pub(super) fn run(closures: Closures) -> ! {
         match body().await {
             Ok(()) if is_script => drop(ask_now(&["return"])),
             Err(Error { text, place }) if is_script => {
-                drop(ask_now(&["--at", &place, "fail", &format!("the script returns {text}")]))
+                drop(ask_now(&["--at", &place, "fail", &format!("the script returns {text}")]));
             }
             Ok(()) => {
                 tell(&[

@@ -152,6 +152,7 @@ impl Script {
 
     /// Waits for a point of the run, such as the start of a sync, and returns the name of its host. A fault that follows at once hits that host before its next step.
     #[track_caller]
+    #[expect(clippy::needless_pass_by_value, reason = "the script of a `Sim` takes it in the same way")]
     pub fn after(&self, point: Trigger) -> impl Future<Output = String> + use<> {
         wait(&["after", &to_toml(&point)])
     }

@@ -77,7 +77,7 @@ fn loops_that_only_yield_starve_nothing() {
             },
             add_one(cx.clone()),
         )
-        .await
+        .await;
     };
     scripted(1, sleeps, is_answered_at_once).run();
     let spins = async |cx: Context| {
@@ -104,7 +104,7 @@ fn tasks_receive_sync_and_block() {
                 own.reply(from, blocking(&own, |io| io.wait(receiver)).await.unwrap().unwrap());
             }
         });
-        server.await
+        server.await;
     };
     scripted(1, node, is_answered_at_once).run();
 }

@@ -89,7 +89,7 @@ impl ScriptProcess {
                 ProcessEvent::Line(_, _, line) | ProcessEvent::Logged(line) => self.host.log(line, cx),
                 // A closure says so, because an exit of the code that it tests must not look like its end.
                 ProcessEvent::Asked(_, words) if launch.is_test() && words == ["return"] => {
-                    self.requests.push(Request::Ended(None))
+                    self.requests.push(Request::Ended(None));
                 }
                 ProcessEvent::Asked(number, words) => self.requests.push(Request::Step(number, words)),
                 ProcessEvent::Withdrawn(number) => self.requests.push(Request::Withdrawn(number)),
