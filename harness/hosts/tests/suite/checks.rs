@@ -23,7 +23,7 @@ fn with_monitor(syncs: bool) -> Hosts {
     let (mut sim, mut last) = (with_server(syncs), 0);
     sim.client(async |_| ticket("server").await.map(drop));
     sim.monitor("tickets-grow", move |host, &Issued(ticket)| {
-        assert!(host == "server" && std::mem::replace(&mut last, ticket) < ticket)
+        assert!(host == "server" && std::mem::replace(&mut last, ticket) < ticket);
     });
     sim.faults(Profile::Process);
     sim.recovers_within(SECOND * 2);

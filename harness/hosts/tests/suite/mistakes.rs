@@ -147,6 +147,7 @@ fn a_host_without_a_port_is_not_ready() {
 fn the_code_before_the_closures_is_the_same_for_all() {
     let (mut sim, manifest) = (with_server(false), std::fs::read("Cargo.toml").unwrap_or_default());
     sim.host("reader", async move || {
+        #[expect(clippy::needless_borrows_for_generic_args, reason = "a reference must count as its value")]
         emit(&0_u8);
         assert!(!manifest.is_empty());
         std::future::pending().await
