@@ -4,7 +4,7 @@ use std::io::{ErrorKind, Write};
 
 use clap::Args;
 use stormglass_files::Override;
-use stormglass_files::internal::variables;
+use stormglass_files::internal::{packages_in, variables};
 use toml::{Table, Value};
 
 use crate::app::App;
@@ -38,7 +38,7 @@ impl Unpack {
                 if let Some(params) = plan.get_mut("params").and_then(Value::as_table_mut) {
                     variables::resolve(params)
                         .map_err(|problem| UsageError::new(format!("{name}: {problem}")))?;
-                    packages.extend(named_in(params));
+                    packages.extend(packages_in(params));
                     images += containers::unpack_images(params, out)?;
                 }
             } else if ["image:", "oci:", "oci-archive:", "docker-archive:"]
@@ -64,7 +64,7 @@ impl Unpack {
         }
         for name in if words.is_empty() { words } else { app.scenarios(&words)? } {
             let loaded = app.library.load(&name, &app.registry)?.overridden(&self.set, &app.registry)?;
-            packages.extend(named_in(&loaded.scenario.params));
+            packages.extend(packages_in(&loaded.scenario.params));
             images += containers::unpack_images(&loaded.scenario.params, out)?;
         }
         packages.sort();
@@ -81,25 +81,4 @@ impl Unpack {
         })?;
         Ok(ExitStatus::Ok)
     }
-}
-
-/// The packages of all groups, and of the client, the script and the checker.
-fn named_in(params: &Table) -> Vec<String> {
-    ["program", "client", "script", "checker"]
-        .into_iter()
-        .filter_map(|key| params.get(key)?.as_table())
-        .flat_map(lists_in)
-        .collect()
-}
-
-/// The items of all lists `packages` in a table, at any depth.
-fn lists_in(table: &Table) -> Vec<String> {
-    let items = |(key, value): (&String, &Value)| match value {
-        Value::Array(list) if key == "packages" => {
-            list.iter().map(|item| item.as_str().map_or_else(|| item.to_string(), str::to_owned)).collect()
-        }
-        Value::Table(inner) => lists_in(inner),
-        _ => Vec::new(),
-    };
-    table.iter().flat_map(items).collect()
 }

@@ -5,6 +5,7 @@ use std::cell::Cell;
 use std::env;
 use std::marker::PhantomData;
 use std::sync::Arc;
+use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::Duration;
 
 use serde::de::DeserializeOwned;
@@ -21,7 +22,7 @@ use stormglass_plan::workload::{Operations, Workload};
 use stormglass_sim::sim::{Round, Value};
 
 use super::script::virtual_time;
-use super::test::{Body, Checks, Closures, EARLIER_RUNS, Monitor, Node, is_inside};
+use super::test::{Body, Checks, Closures, EARLIER_RUNS, Node, is_inside};
 use super::{Result, Script, guest, platform};
 
 const SEEDS: u64 = 32;
@@ -162,8 +163,15 @@ impl<O: Value + Operations, R: Value> Hosts<O, R> {
         name: &'static str,
         mut assert: impl FnMut(&str, &E) + Clone + Send + Sync + 'static,
     ) {
-        let assertion = Box::new(move |host: &str, json: &str| assert(host, &from_json(json)));
-        self.checks.monitors.push(Monitor { name, kind: type_name::<E>(), assertion });
+        let was_called = Arc::new(AtomicBool::new(false));
+        let flag = was_called.clone();
+        let assertion = Box::new(move |host: &str, json: &str| {
+            flag.store(true, Ordering::Relaxed);
+            assert(host, &from_json(json));
+        });
+        self.checks
+            .monitors
+            .push((platform::EventCheck { name, kind: type_name::<E>(), assertion }, was_called));
     }
 
     /// Checks that the results of the workload are those of a single object that behaves like `model`.

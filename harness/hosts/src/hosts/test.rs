@@ -1,12 +1,14 @@
 //! A test without the types of its operations, as its two kinds of processes see it.
 
 use std::pin::Pin;
+use std::sync::atomic::AtomicBool;
 use std::sync::{Arc, LazyLock};
 
 use stormglass_core::history::History;
 use stormglass_core::verdict::Verdict;
 
 use super::error::Result;
+use super::platform::EventCheck;
 
 /// This variable names the closure that a process runs: `host NAME`, `client INDEX` or `script`.
 pub(super) const CLOSURE: &str = "STORMGLASS_CLOSURE";
@@ -35,31 +37,9 @@ pub(super) enum Node {
 /// These run outside of the simulation. Events, operations and results reach them as JSON.
 #[derive(Default)]
 pub(super) struct Checks {
-    pub(super) monitors: Vec<Monitor>,
+    /// Each with whether any run has called it.
+    pub(super) monitors: Vec<(EventCheck, Arc<AtomicBool>)>,
     pub(super) judges: Vec<(&'static str, Judge)>,
-}
-
-pub(super) struct Monitor {
-    pub(super) name: &'static str,
-    /// The name of the type of its events.
-    pub(super) kind: &'static str,
-    pub(super) assertion: Box<dyn Assertion>,
-}
-
-pub(super) trait Assertion: FnMut(&str, &str) + Send + Sync {
-    fn copy(&self) -> Box<dyn Assertion>;
-}
-
-impl<F: FnMut(&str, &str) + Clone + Send + Sync + 'static> Assertion for F {
-    fn copy(&self) -> Box<dyn Assertion> {
-        Box::new(self.clone())
-    }
-}
-
-impl Clone for Monitor {
-    fn clone(&self) -> Monitor {
-        Monitor { assertion: (*self.assertion).copy(), ..*self }
-    }
 }
 
 pub(super) type Judge = Arc<dyn Fn(&History<String, String>) -> Verdict + Send + Sync>;

@@ -7,6 +7,13 @@ use stormglass_plan::workload::{Operations, Workload};
 
 use super::test::{Checks, Closures};
 
+#[expect(dead_code, reason = "no run calls it")]
+pub(super) struct EventCheck {
+    pub(super) name: &'static str,
+    pub(super) kind: &'static str,
+    pub(super) assertion: Box<dyn FnMut(&str, &str)>,
+}
+
 #[track_caller]
 pub(super) fn supervise(_: &Closures, _: Checks, _: Scenario, _: u32, _: fn(&Workload) -> Workload) {
     unsupported()

@@ -16,6 +16,7 @@ mod inspection;
 
 /// What only the crates of Stormglass use. It can change in any release.
 pub mod internal {
+    pub use stormglass_files::internal::packages_in;
     pub use stormglass_linux::internal::CHANNEL;
 
     pub use super::factory::subject::subject_of_test;

@@ -1,14 +1,13 @@
 //! Turns a test into a scenario of programs, and runs that.
 
-use std::sync::Arc;
-use std::sync::atomic::{AtomicBool, Ordering};
+use std::sync::atomic::Ordering;
 use std::{env, io, thread};
 
 use stormglass_console::test_sweep::warn_about;
 use stormglass_plan::scenario::Scenario;
 use stormglass_plan::workload::Workload;
 use stormglass_programs::Requirement;
-use stormglass_programs::internal::{EventCheck, TEST_PROGRAM, TestCode, subject_of_test};
+use stormglass_programs::internal::{TEST_PROGRAM, TestCode, packages_in, subject_of_test};
 use stormglass_sim::{Registry, testing};
 use toml::{Table, Value};
 
@@ -49,7 +48,7 @@ pub(in crate::hosts) fn supervise(
     }
     add_missing(&mut scenario.params, settings(closures));
     scenario.workload = scenario.workload.as_ref().map(wrap);
-    if let Err(error) = stormglass_programs::unpack(&packages(&scenario.params), &mut io::sink()) {
+    if let Err(error) = stormglass_programs::unpack(&packages_in(&scenario.params), &mut io::sink()) {
         panic!("this test was NOT RUN: {error}");
     }
     if checks.monitors.is_empty() && closures.clients.is_empty() && closures.script.is_none() {
@@ -60,17 +59,10 @@ pub(in crate::hosts) fn supervise(
         );
     }
 
-    let (mut code, mut calls) = (TestCode { judges: checks.judges, ..start_again(earlier_runs) }, Vec::new());
-    for mut monitor in checks.monitors {
-        let (name, kind, was_called) = (monitor.name, monitor.kind, Arc::new(AtomicBool::new(false)));
-        calls.push((name, kind, was_called.clone()));
-        let assertion = Box::new(move |host: &str, json: &str| {
-            was_called.store(true, Ordering::Relaxed);
-            let whole = &mut monitor;
-            (whole.assertion)(host, json);
-        });
-        code.monitors.push(EventCheck { name, kind, assertion });
-    }
+    let calls =
+        Vec::from_iter(checks.monitors.iter().map(|(it, was_called)| (it.name, it.kind, was_called.clone())));
+    let monitors = checks.monitors.into_iter().map(|(check, _)| check).collect();
+    let code = TestCode { monitors, judges: checks.judges, ..start_again(earlier_runs) };
     testing::check(&Registry::new().with(subject_of_test(&scenario.name, code)), &scenario);
 
     let is_debugging = ["STORMGLASS_ARGS", "STORMGLASS_SEED"].iter().any(|name| env::var_os(name).is_some());
@@ -136,7 +128,7 @@ fn settings(closures: &Closures) -> Table {
     let mut all = Table::from_iter([("program".to_owned(), groups.into())]);
     if !closures.clients.is_empty() {
         let mut client = restarting("client {index}".to_owned());
-        // A closure has its own timeouts. The check `recovers` notices one that never returns.
+        // A closure has its own timeouts. The check `stays-served` notices one that never returns.
         client.insert("timeout".to_owned(), "8760h".into());
         all.insert("client".to_owned(), client.into());
     }
@@ -153,13 +145,4 @@ fn add_missing(own: &mut Table, usual: Table) {
             (None, value) => _ = own.insert(key, value),
         }
     }
-}
-
-fn packages(params: &Table) -> Vec<String> {
-    let groups = params.get("program").and_then(Value::as_table).into_iter().flat_map(Table::values);
-    groups
-        .filter_map(|group| group.get("packages")?.as_array())
-        .flatten()
-        .filter_map(|it| it.as_str().map(str::to_owned))
-        .collect()
 }
