@@ -56,7 +56,8 @@ struct Waiting {
     main: Option<Waker>,
     for_input: Wakers,
     spawned: Vec<Code>,
-    has_spawned: bool,
+    /// Each unfinished task has a clone of this. It is `None` until the first task is spawned.
+    tasks: Option<Rc<()>>,
     /// Whether the plan is older than wakers, and the function has spawned nothing.
     polls_once: bool,
 }
@@ -126,9 +127,10 @@ impl<S: System> AsyncContext<S> {
     /// Starts a task on this node or client. It first runs when the current one waits. It ends with a crash, or when the function of the node returns.
     /// Its panic fails the run.
     pub fn spawn<T: 'static>(&self, task: impl Future<Output = T> + 'static) -> JoinHandle<T> {
-        let ((handle, code), waiting) = (JoinHandle::new(task), &mut self.mailbox().waiting);
+        let waiting = &mut self.mailbox().waiting;
+        let (handle, code) = JoinHandle::new(task, waiting.tasks.get_or_insert_default().clone());
         waiting.spawned.push(code);
-        (waiting.has_spawned, waiting.polls_once) = (true, false);
+        waiting.polls_once = false;
         handle
     }
 
@@ -296,7 +298,7 @@ impl<S: System> AsyncContext<S> {
     #[inline]
     pub(crate) fn begin(&self, cx: &mut Context<'_, S>) {
         let mailbox = &mut *self.mailbox.borrow_mut();
-        mailbox.waiting.polls_once = cx.behaviours().polls_once && !mailbox.waiting.has_spawned;
+        mailbox.waiting.polls_once = cx.behaviours().polls_once && mailbox.waiting.tasks.is_none();
         mailbox.waiting.for_input.wake();
         (mailbox.sleeps.yields, mailbox.sleeps.overdue) = (0, 0);
         mailbox.step.begin(cx);
@@ -309,6 +311,10 @@ impl<S: System> AsyncContext<S> {
     #[inline]
     pub(crate) fn is_main(&self, waker: &Waker) -> bool {
         self.mailbox().waiting.is_main(waker)
+    }
+
+    pub(crate) fn has_tasks(&self) -> bool {
+        self.mailbox().waiting.tasks.as_ref().is_some_and(|tasks| Rc::strong_count(tasks) > 1)
     }
 
     pub(crate) fn polls_once(&self) -> bool {

@@ -21,6 +21,12 @@ pub fn is_main<S: System>(cx: &AsyncContext<S>, waker: &Waker) -> bool {
     cx.is_main(waker)
 }
 
+/// Whether a spawned task has not ended yet.
+#[must_use]
+pub fn has_tasks<S: System>(cx: &AsyncContext<S>) -> bool {
+    cx.has_tasks()
+}
+
 #[must_use]
 pub fn context_of<S: System>(process: &AsyncProcess<S>) -> AsyncContext<S> {
     process.context.clone()

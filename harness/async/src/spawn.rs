@@ -21,11 +21,13 @@ struct Shared<T> {
 }
 
 impl<T: 'static> JoinHandle<T> {
-    pub(crate) fn new(future: impl Future<Output = T> + 'static) -> (JoinHandle<T>, Code) {
+    /// The task keeps `token` until it ends.
+    pub(crate) fn new(future: impl Future<Output = T> + 'static, token: Rc<()>) -> (JoinHandle<T>, Code) {
         let (task, joiner) = (Waker::noop().clone(), Waker::noop().clone());
         let shared = Rc::new(RefCell::new(Shared { result: None, is_aborted: false, task, joiner }));
         let handle = JoinHandle(shared.clone());
         let code = async move {
+            let _token = token;
             let aborted = poll_fn(|cx| {
                 shared.borrow_mut().task.clone_from(cx.waker());
                 if shared.borrow().is_aborted { Poll::Ready(()) } else { Poll::Pending }

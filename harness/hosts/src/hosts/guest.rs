@@ -1,15 +1,23 @@
 //! Runs one closure of a test, in a process of the simulation.
 
+use std::future::poll_fn;
 use std::panic::AssertUnwindSafe;
+use std::pin::Pin;
+use std::task::Poll;
 use std::{env, panic, process};
 
 use stormglass_core::history::Outcome;
+use stormglass_plan::internal::script::TASKS_LEFT;
 use stormglass_sim::sim::Value;
+use tokio::runtime::Handle;
+use tokio::task::{LocalSet, yield_now};
 
 use super::error::{Error, Result};
 use super::panics;
 use super::platform::{ask, ask_now, tell};
 use super::test::{Body, CLOSURE, Closures, Node, PANICKED};
+
+const LAST_TURNS: u32 = 100;
 
 /// Runs the closure that the environment names.
 #[expect(clippy::print_stderr, reason = "this is the log of the host")]
@@ -29,8 +37,14 @@ pub(super) fn run(closures: Closures) -> ! {
     let runtime =
         tokio::runtime::Builder::new_current_thread().enable_all().build().expect("a runtime can start");
     let whole = async {
-        match body().await {
-            Ok(()) if is_script => drop(ask_now(&["return"])),
+        let mut local = LocalSet::new();
+        match local.run_until(body()).await {
+            Ok(()) if is_script => {
+                if has_tasks(&mut local).await {
+                    tell(&["warn", TASKS_LEFT]);
+                }
+                ask_now(&["return"]);
+            }
             Err(Error { text, place }) if is_script => {
                 drop(ask_now(&["--at", &place, "fail", &format!("the script returns {text}")]));
             }
@@ -41,14 +55,26 @@ pub(super) fn run(closures: Closures) -> ! {
                         "the closure of the {name} returned, so only its tasks still run; if that is meant, end it with `std::future::pending().await`"
                     ),
                 ]);
-                std::future::pending::<()>().await;
+                local.run_until(std::future::pending::<()>()).await;
             }
             Err(error) => eprintln!("Error: {error:?}"),
         }
         process::exit(1)
     };
-    _ = panic::catch_unwind(AssertUnwindSafe(|| tokio::task::LocalSet::new().block_on(&runtime, whole)));
+    _ = panic::catch_unwind(AssertUnwindSafe(|| runtime.block_on(whole)));
     process::exit(PANICKED.into())
+}
+
+/// Whether spawned tasks are still running. Those of libraries first get some turns, because they end when their handles are dropped.
+async fn has_tasks(local: &mut LocalSet) -> bool {
+    for _ in 0..LAST_TURNS {
+        let is_empty = poll_fn(|cx| Poll::Ready(Pin::new(&mut *local).poll(cx).is_ready())).await;
+        if is_empty && Handle::current().metrics().num_alive_tasks() == 0 {
+            return false;
+        }
+        yield_now().await;
+    }
+    true
 }
 
 fn find(closures: Closures, name: &str) -> Option<Body> {

@@ -11,3 +11,4 @@ mod checks;
 mod mistakes;
 mod scripts;
 mod support;
+mod warnings;

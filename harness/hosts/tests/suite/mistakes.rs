@@ -112,6 +112,16 @@ fn a_client_that_hangs_beside_a_healthy_one_fails() {
 }
 
 #[test]
+fn a_client_that_only_fails_beside_a_healthy_one_fails() {
+    let mut sim = with_server(false);
+    sim.client(async |_| ticket("server").await.map(drop));
+    sim.client(async |round| if round < 5 { Ok(()) } else { Err("no way")? });
+    sim.script(async |_| Ok(()));
+    sim.recovers_within(SECOND * 3);
+    fails(sim, &["c1", "no way"]);
+}
+
+#[test]
 fn a_hook_of_the_service_hides_no_panic() {
     let mut sim = with_server(false);
     sim.host("worker", async || {

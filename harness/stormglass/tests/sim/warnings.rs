@@ -157,6 +157,20 @@ fn example_with_a_ring_that_loses_its_token() {
 }
 
 #[test]
+fn example_with_a_script_that_leaves_a_task() {
+    crate::script::scripted(1, add_one, async |t| {
+        t.call(NodeId(1), 1).await;
+        let (finite, endless) =
+            (t.spawn(t.sleep(Duration::from_secs(1))), t.spawn(std::future::pending::<()>()));
+        endless.abort();
+        if is_careful() {
+            finite.await;
+        }
+    })
+    .run();
+}
+
+#[test]
 fn only_careless_tests_warn() {
     let printed = |variable: &str| {
         let mut tests = Command::new(std::env::current_exe().unwrap());
@@ -176,6 +190,7 @@ fn only_careless_tests_warn() {
         "the monitor `turns` got events until the faults",
         "never reaches its assertions",
         "the workload are NOT CHECKED",
+        "a task of it was still running",
     ];
     assert_contains(&printed("CARELESS"), &warnings);
     let careful = printed("CAREFUL");

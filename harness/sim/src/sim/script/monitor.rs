@@ -4,10 +4,12 @@ use std::fmt;
 use std::panic::Location;
 
 use stormglass_core::coverage::Coverage;
+use stormglass_core::figure::Figure;
+use stormglass_core::internal::WARNED;
 use stormglass_core::prelude::*;
 use stormglass_core::verdict::describe_location;
 use stormglass_plan::internal::ViolationDetails;
-use stormglass_plan::internal::script::{ABOUT, CHECK};
+use stormglass_plan::internal::script::{ABOUT, CHECK, TASKS_LEFT};
 
 use crate::sim::events::Event;
 
@@ -28,11 +30,14 @@ impl Failure {
 }
 
 /// The last event of a script.
-pub(super) struct Ended(pub(super) Option<Failure>);
+pub(super) struct Ended {
+    pub(super) failure: Option<Failure>,
+    pub(super) leaves_tasks: bool,
+}
 
 impl fmt::Debug for Ended {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        match &self.0 {
+        match &self.failure {
             None => f.write_str("returns"),
             Some(Failure { place: Some(place), .. }) => write!(f, "fails {place}"),
             Some(_) => f.write_str("fails"),
@@ -43,6 +48,7 @@ impl fmt::Debug for Ended {
 #[derive(Clone, Default)]
 pub(in crate::sim) struct ScriptMonitor {
     has_ended: bool,
+    leaves_tasks: bool,
 }
 
 impl<S: System<Event = Event>> Monitor<S> for ScriptMonitor {
@@ -69,12 +75,20 @@ impl<S: System<Event = Event>> Monitor<S> for ScriptMonitor {
     fn coverage(&self) -> Option<Coverage> {
         Some(Coverage::new("runs", self.has_ended.into(), 0))
     }
+
+    fn figures(&self) -> Vec<Figure> {
+        let mut figures = Vec::new();
+        if self.leaves_tasks {
+            Coverage::new(WARNED, 0, 1).add_to(TASKS_LEFT, &mut figures);
+        }
+        figures
+    }
 }
 
 impl ScriptMonitor {
     fn judge(&mut self, at: Time, event: &Event) -> Verdict {
-        let Some(Ended(failure)) = event.downcast() else { return Verdict::Ok };
-        self.has_ended = true;
+        let Some(Ended { failure, leaves_tasks }) = event.downcast() else { return Verdict::Ok };
+        (self.has_ended, self.leaves_tasks) = (true, *leaves_tasks && failure.is_none());
         let Some(Failure { message, place, evidence }) = failure.clone() else { return Verdict::Ok };
         let evidence = place.iter().cloned().chain(evidence).collect();
         ViolationDetails::of_panic(place)

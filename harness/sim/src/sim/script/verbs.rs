@@ -8,7 +8,7 @@ use std::rc::Rc;
 use std::sync::Arc;
 use std::task::Poll;
 
-use stormglass_async::internal::attachment;
+use stormglass_async::internal::{attachment, has_tasks};
 use stormglass_async::{AsyncProcess, race};
 use stormglass_core::prelude::*;
 use stormglass_explore::internal::catch_located;
@@ -193,7 +193,7 @@ impl<M: Message, O: Value, R: Value> Script<M, O, R> {
             failure.into_iter().for_each(|failure| notes.fail(failure));
         };
         race(has_failed, whole).await;
-        self.cx.emit(Ended(notes.failure.take()));
+        self.cx.emit(Ended { failure: notes.failure.take(), leaves_tasks: has_tasks(&self.cx) });
         notes.has_ended.set(true);
     }
 }
