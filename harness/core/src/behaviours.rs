@@ -56,6 +56,8 @@ pub struct Behaviours {
     pub polls_once: bool,
     /// A busy wait whose state never repeats keeps its turn until it exceeds the limit on computing.
     pub busy_waits_keep_turn: bool,
+    /// A container is a service on its host. It has no process 1, and its process numbers, memory folders and names outlast a restart.
+    pub containers_are_services: bool,
 }
 
 impl Behaviours {
@@ -88,6 +90,7 @@ impl Behaviours {
             faults_hit_logs: format < 4,
             polls_once: format < 4,
             busy_waits_keep_turn: format < 4,
+            containers_are_services: format < 4,
         }
     }
 }

@@ -6,6 +6,7 @@ use std::any::Any;
 use std::panic::{RefUnwindSafe, UnwindSafe};
 
 use crate::id::{Address, NodeId};
+use crate::internal::platform::Platform;
 use crate::time::Duration;
 
 /// A value of the system, and its requests to the engine. No fault reaches it, and a copy of the run has a copy of it.
@@ -24,6 +25,9 @@ pub struct Commons {
     pub noticed: Vec<Noticed>,
     /// Whether a step of the plan waits for the answer that a client receives now. The client must then not hold up its rest.
     pub awaits_answer: bool,
+    /// The orders of faults that nodes carry out themselves.
+    #[doc(hidden)]
+    pub platform: Platform,
 }
 
 /// Something that a program has done.
@@ -55,7 +59,10 @@ impl Commons {
     /// Whether the engine has something to do.
     #[must_use]
     pub const fn has_requests(&self) -> bool {
-        !self.woken.is_empty() || self.quiet.is_some() || !self.noticed.is_empty()
+        !self.woken.is_empty()
+            || self.quiet.is_some()
+            || !self.noticed.is_empty()
+            || !self.platform.outcomes.is_empty()
     }
 }
 
@@ -67,6 +74,7 @@ impl Clone for Commons {
             woken: self.woken.clone(),
             spared: self.spared.clone(),
             noticed: Vec::new(),
+            platform: self.platform.clone(),
             ..*self
         }
     }

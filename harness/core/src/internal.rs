@@ -2,6 +2,7 @@
 
 pub mod event;
 pub mod evidence;
+pub mod platform;
 mod check_facts;
 
 pub use crate::disk::disk_fault::replace_disk_faults;

@@ -170,6 +170,8 @@ pub struct Program {
     pub image: Option<String>,
     /// How that image is built.
     pub build: Option<Build>,
+    /// Whether an image that is missing is pulled from its registry. Default: true.
+    pub pull: Option<bool>,
     /// Replaces the entry point of the image, and with it the command of the image.
     pub entrypoint: Option<Vec<String>>,
     /// The folder in which commands start. Default: that of the image, or `/data`.
@@ -189,6 +191,24 @@ pub struct Program {
     /// The groups for which the first start waits: `db = "ready"`.
     #[serde(default)]
     pub depends_on: BTreeMap<String, Dependency>,
+    /// The groups in `depends-on` whose failed start causes only a warning. This group then starts without them.
+    #[serde(default)]
+    pub optional: Vec<String>,
+    /// The groups in `depends-on` with which it is restarted, when a fault restarts or replaces them gracefully.
+    #[serde(default)]
+    pub restarts_with: Vec<String>,
+    /// With an `image`: whether process 1 is a small supervisor that reaps orphans and passes signals on. Otherwise the program is process 1.
+    #[serde(default)]
+    pub init: bool,
+    /// The signal that asks the program to stop, such as `SIGQUIT`. Default: that of the image, or `SIGTERM`.
+    pub stop_signal: Option<String>,
+    /// How long the program may take to stop, before it is killed. Default: 10 s.
+    pub stop_grace: Option<Duration>,
+    /// The bytes of memory that its processes may fill together. Beyond that, the largest one is killed, which is a violation.
+    #[cfg_attr(feature = "scenarios", schemars(extend("x-unit" = "bytes")))]
+    pub memory_limit: Option<u64>,
+    /// The soft and the hard limit on the descriptors of each process.
+    pub open_files: Option<[u32; 2]>,
     /// What happens after an exit. Default: `no` for an image; otherwise the program is started again, and only `may-exit` allows the exit.
     pub restart: Option<Restart>,
     /// How many times `restart` starts it again, counted since a fault or a change has last started it. Default: without end.

@@ -121,6 +121,13 @@ impl InjectedFaults {
         });
     }
 
+    /// A fault that has just begun lasts until it is ended, even if its planned end has come.
+    pub(crate) fn keep_open(&mut self, fault: usize) {
+        if let Some(index) = self.active[fault] {
+            self.injected[index].until = None;
+        }
+    }
+
     /// Ends a fault. Returns the hosts that it affected, or `None` if it is not active.
     pub(crate) fn end(&mut self, fault: usize, now: Time) -> Option<Vec<usize>> {
         let ended = &mut self.injected[self.active[fault].take()?];

@@ -146,6 +146,11 @@ macro_rules! faults {
                 match self { $( OpenKind::$Type => $Type::IS_GRAY, )+ }
             }
 
+            /// Whether a storm has it only if `faults` names it.
+            pub(crate) const fn is_of_platform(self) -> bool {
+                match self { $( OpenKind::$Type => $Type::IS_OF_PLATFORM, )+ }
+            }
+
             /// Whether it can have an effect on these members.
             pub(crate) fn applies_to(self, participants: &Participants) -> bool {
                 match self { $( OpenKind::$Type => $Type::applies_to(participants), )+ }
@@ -287,6 +292,11 @@ faults! {
     only::Only = 44,
     short_io::ShortIo = 45,
     preempt::Preempt = 46,
+    graceful_restart::GracefulRestart = 47,
+    replace::Replace = 48,
+    new_address::NewAddress = 49,
+    oom_kill::OomKill = 50,
+    no_descriptors::NoDescriptors = 51,
 }
 
 impl OpenFault {

@@ -25,6 +25,8 @@ pub struct Build {
     pub args: BTreeMap<String, String>,
     /// The stage that is built. Default: the last one.
     pub target: Option<String>,
+    /// The network that the commands of the build use, such as `host` or `none`.
+    pub network: Option<String>,
 }
 
 /// Something that is mounted at a path. Without any key, it is a folder on the node's disk that begins with what the image has there.
@@ -53,6 +55,8 @@ pub struct Volume {
 pub struct Health {
     /// It must exit with status 0. An empty list turns off the check of the image.
     pub command: Option<Vec<String>>,
+    /// Whether `command` is a script for the shell of the image.
+    pub in_shell: bool,
     /// The time before each check. Default: 30 s.
     pub interval: Option<Duration>,
     /// A check that takes longer has failed. Default: 30 s.
@@ -103,6 +107,24 @@ pub(super) fn check(groups: &BTreeMap<String, Program>) -> Result<(), Problem> {
         for (key, is_wrong, why) in [
             ("build", group.build.is_some() && !has_image, "`build` needs `image`, the name of its result"),
             ("entrypoint", group.entrypoint.is_some() && !has_image, "only an `image` has an entry point"),
+            ("pull", group.pull.is_some() && !has_image, "only an `image` is pulled"),
+            ("init", group.init && !has_image, "only the container of an `image` has its own process 1"),
+            (
+                "optional",
+                group.optional.iter().any(|it| !group.depends_on.contains_key(it)),
+                "each of these groups must also be in `depends-on`",
+            ),
+            (
+                "restarts-with",
+                group.restarts_with.iter().any(|it| !group.depends_on.contains_key(it)),
+                "each of these groups must also be in `depends-on`",
+            ),
+            ("memory-limit", group.memory_limit == Some(0), "no program runs without memory"),
+            (
+                "open-files",
+                group.open_files.is_some_and(|[soft, hard]| soft > hard || soft < 3),
+                "the soft limit must be at least 3, and at most the hard limit",
+            ),
             (
                 "packages",
                 !group.packages.is_empty() && has_image,

@@ -6,6 +6,7 @@
 use stormglass_core::disk::{DiskFault, DiskFaultKind};
 use stormglass_core::internal::event::Note;
 use stormglass_core::random::{CausalId, Draws, Purpose};
+use stormglass_core::time::Time;
 use stormglass_core::trace::Kind;
 use stormglass_plan::fault::{BitRot, MisdirectedWrite, OpenFault, ReadError, Target};
 use stormglass_plan::internal::script::SCRIPTED;
@@ -22,6 +23,7 @@ use target::Targets;
 mod links;
 mod load;
 mod network;
+mod platform;
 mod process;
 mod region;
 mod target;
@@ -134,6 +136,9 @@ impl dyn Control + '_ {
     /// Begins a fault on one of its hosts.
     fn begin_host_fault(&mut self, index: usize, id: CausalId, fault: &OpenPlannedFault, host: u32) {
         match fault.inject.kind().family() {
+            _ if let Some(action) = platform::action_of(&fault.inject) => {
+                self.order_node(index, id, action, host)
+            }
             Family::Process => self.begin_process_fault(index, id, &fault.inject, host),
             Family::Disk => self.begin_disk_fault(index, id, fault, host),
             Family::Clock => {
@@ -150,11 +155,16 @@ impl dyn Control + '_ {
     /// Ends a fault, if it is active.
     pub(super) fn end_fault(&mut self, index: usize, id: CausalId) {
         let now = self.now();
+        let gives_orders = platform::action_of(&self.plan().faults[index].inject).is_some();
+        if gives_orders && self.release_orders(index, id) {
+            return;
+        }
         let Some(on) = self.parts().faults.end(index, now) else { return };
         self.parts().ledger.add_event(NO_HOST, id, now);
         let plan = self.plan();
         let fault = &plan.faults[index].inject;
         match fault.kind().family() {
+            _ if gives_orders => {}
             Family::Network => self.end_link_fault(index, fault),
             Family::Region => self.end_region_fault(index, id, fault, &on),
             Family::Load => self.end_load_fault(index, id, fault, &on),
@@ -185,6 +195,7 @@ impl dyn Control + '_ {
         if let Some(events) = self.parts().points {
             events.end_waiting();
         }
+        self.announce_calm(Time::MAX, id);
         self.end_all_faults(id);
     }
 
@@ -196,6 +207,7 @@ impl dyn Control + '_ {
             false => format!("no faults until {until}, as a program has asked"),
         };
         self.announce(id, &text);
+        self.announce_calm(until, id);
         self.end_all_faults(id);
     }
 

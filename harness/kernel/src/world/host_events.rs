@@ -84,6 +84,7 @@ impl<S: System> World<S> {
             let event = ControlEvent::Woken { host: self.index_of(address) };
             self.schedule.push_control(now, id.child(key_of(address)), event);
         }
+        self.control().take_outcomes(step.child(HOST_EVENT + 2));
         if let Some(span) = self.hosts.commons.quiet.take() {
             self.faults.quiet_until = self.faults.quiet_until.max(now + span);
             self.schedule.push_control(now, id, ControlEvent::Quiet);

@@ -42,6 +42,8 @@ pub(crate) trait Definition: Sized {
     const NEEDS_PROGRAMS: Option<&str> = None;
     /// Whether all parts keep running under it, but slowly or unreliably. The profile `gray` has these kinds.
     const IS_GRAY: bool = false;
+    /// Whether the platform around containers causes it. No profile has these kinds, because other hosts seldom meet them.
+    const IS_OF_PLATFORM: bool = false;
     /// What it does beyond its [impact](Definition::impact). Checks excuse by these.
     const HARMS: &[Harm] = &[];
 

@@ -25,7 +25,7 @@ pub enum Profile {
     Region,
     /// Gray failures: all parts run, but slowly or unreliably.
     Gray,
-    /// All kinds. Profiles draw `corrupt` only with `wire = true`, and only for systems whose messages have checksums.
+    /// All kinds except those of a platform, which `faults` must name. Profiles draw `corrupt` only with `wire = true`, and only for systems whose messages have checksums.
     #[default]
     Everything,
 }
@@ -51,6 +51,7 @@ impl Profile {
     fn has(self, kind: OpenKind) -> bool {
         let family = kind.family();
         match self {
+            _ if kind.is_of_platform() => false,
             Profile::Calm => false,
             Profile::Network => family == Family::Network || kind == OpenKind::StaleClient,
             Profile::Process => family == Family::Process || kind == OpenKind::ClientDeath,

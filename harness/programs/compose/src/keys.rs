@@ -1,15 +1,4 @@
 //! What becomes of each key of a Compose file. It is used, named in a note because it has no effect in the simulation, or refused.
-//!
-//! | keys | why they have no effect |
-//! |---|---|
-//! | `ports`, `expose`, `mac_address`, `external_links`, `domainname`, `dns…` | All hosts are on one network, whose resolver knows their names, and nothing is outside of it. |
-//! | `cpu…`, `mem_…`, `ulimits`, `shm_size`, `deploy.resources` and other limits | Computing takes no time. A scenario has `cores` and `limits` instead. |
-//! | `cap_add`, `cap_drop`, `privileged`, `security_opt`, `sysctls`, `group_add` | Root has all capabilities, other users have none, and the kernel has its usual settings. |
-//! | `init`, `tty` | The host itself is process 1, and reaps orphans. Output goes to pipes. |
-//! | `stop_signal`, `stop_grace_period`, `pre_stop` | Faults kill at once. A `[[change]]` sends `SIGTERM`, and waits for 10 seconds. |
-//! | `labels`, `logging`, `develop`, `pull_policy` and the like | They are for the engine and for other tools. |
-//!
-//! Sharing the network or the processes of another container or of the computer, devices, Docker's socket, `post_start`, `provider` and `models` are refused.
 
 use std::collections::BTreeSet;
 
@@ -33,28 +22,31 @@ pub(crate) const TOP: Keys =
 pub(crate) const INCLUDE: Keys = keys("path project_directory env_file", "", "");
 pub(crate) const SERVICE: Keys = keys(
     "image build command entrypoint environment env_file working_dir user hostname container_name networks links extra_hosts volumes \
-     volumes_from tmpfs read_only secrets configs healthcheck depends_on restart deploy scale profiles stdin_open network_mode pid ipc",
+     volumes_from tmpfs read_only secrets configs healthcheck depends_on restart deploy scale profiles stdin_open network_mode pid ipc \
+     init tty stop_signal stop_grace_period mem_limit memswap_limit ulimits pull_policy",
     "ports expose mac_address external_links domainname dns dns_opt dns_search cpu_count cpu_percent cpu_shares cpu_quota cpu_period \
-     cpu_rt_period cpu_rt_runtime cpus cpuset mem_limit mem_reservation mem_swappiness memswap_limit oom_kill_disable oom_score_adj pids_limit \
-     ulimits shm_size blkio_config storage_opt cgroup cgroup_parent cap_add cap_drop privileged security_opt sysctls group_add userns_mode uts \
-     device_cgroup_rules credential_spec isolation runtime platform init tty stop_signal stop_grace_period pre_stop labels label_file \
-     annotations attach logging develop pull_policy pull_refresh_after",
+     cpu_rt_period cpu_rt_runtime cpus cpuset mem_reservation mem_swappiness oom_kill_disable oom_score_adj pids_limit \
+     shm_size blkio_config storage_opt cgroup cgroup_parent cap_add cap_drop privileged security_opt sysctls group_add userns_mode uts \
+     device_cgroup_rules credential_spec isolation runtime platform pre_stop labels label_file \
+     annotations attach logging develop pull_refresh_after",
     "devices gpus post_start pre_start provider models use_api_socket",
 );
 pub(crate) const BUILD: Keys = keys(
-    "context dockerfile dockerfile_inline args target",
-    "labels cache_from cache_to no_cache no_cache_filter network pull shm_size extra_hosts isolation privileged tags ulimits platforms provenance sbom entitlements",
+    "context dockerfile dockerfile_inline args target network",
+    "labels cache_from cache_to no_cache no_cache_filter pull shm_size extra_hosts isolation privileged tags ulimits platforms provenance sbom entitlements",
     "additional_contexts ssh secrets",
 );
 pub(crate) const HEALTH: Keys =
     keys("test disable interval timeout retries start_period start_interval", "", "");
 pub(crate) const DEPLOY: Keys = keys(
-    "replicas restart_policy",
-    "mode endpoint_mode labels rollback_config update_config resources placement",
+    "replicas restart_policy resources",
+    "mode endpoint_mode labels rollback_config update_config placement",
     "",
 );
+pub(crate) const RESOURCES: Keys = keys("limits", "reservations", "");
+pub(crate) const LIMITS: Keys = keys("memory", "cpus pids", "");
 pub(crate) const RESTART: Keys = keys("condition max_attempts", "delay window", "");
-pub(crate) const DEPENDENCY: Keys = keys("condition required", "restart", "");
+pub(crate) const DEPENDENCY: Keys = keys("condition required restart", "", "");
 pub(crate) const ATTACHMENT: Keys = keys(
     "aliases ipv4_address",
     "ipv6_address link_local_ips mac_address driver_opts priority gw_priority interface_name",

@@ -14,6 +14,7 @@ mod durations;
 mod forms;
 mod project;
 mod keys;
+mod life;
 mod mounts;
 mod service;
 mod scenario;

@@ -18,7 +18,8 @@ const OF_GROUPS: &str =
     "file-system = 'ext4'\nlimits = { threads = 4096, memory = 8192, output = 64, files = 4096 }";
 const OF_ALL: &str = "system = 'programs'\ndisk.atomic-write = 512";
 /// What happens to every service in production. A scenario that extends the file chooses its own faults.
-const STORM: &str = "seeds = 16\nnemesis.faults = ['partition', 'isolate', 'flap', 'delay', 'loss', 'reset', 'crash', 'rolling-restart', 'pause', 'slow', 'slow-disk']";
+const STORM: &str = "seeds = 16\nnemesis.faults = ['partition', 'isolate', 'flap', 'delay', 'loss', 'reset', 'crash', 'rolling-restart', 'pause', 'slow', 'slow-disk', \
+    'graceful-restart', 'replace', 'new-address', 'oom-kill', 'no-descriptors']";
 
 /// A service that runs.
 struct Service<'p> {
@@ -54,7 +55,7 @@ pub(crate) fn text(
         set(&mut volumes, "/", service.node.flag_of("read_only")?.then(|| parsed("read-only = true")));
         set(&mut group, "volumes", Some(volumes));
         set(&mut group, "nodes", Some(service.replicas));
-        set(&mut group, "depends-on", Some(dependencies(service, &services, project, notes)?));
+        add_dependencies(service, &services, project, &mut group, notes)?;
         add_names(service, &services, project, (&mut group, &mut hostnames), notes)?;
         group.extend(parsed(OF_GROUPS));
         groups.insert(name.clone(), group.into());
@@ -167,17 +168,18 @@ fn all_mounts(
     Ok(all)
 }
 
-fn dependencies(
+fn add_dependencies(
     service: &Service<'_>,
     services: &Services<'_>,
     project: &Project,
+    group: &mut Table,
     notes: &mut Notes,
-) -> Result<Table> {
+) -> Result<()> {
     let implied = service.node.items_of("links")?.iter().chain(service.node.items_of("volumes_from")?);
     let implied = implied.map(|item| {
         (item.with_text(item.name().split(':').next().unwrap_or_default()), item.with_entries([]))
     });
-    let mut table = Table::new();
+    let (mut table, mut optional, mut restarts_with) = (Table::new(), Vec::new(), Vec::new());
     for (name, settings) in implied.chain(service.node.entries_of("depends_on")?.iter().cloned()) {
         keys::check(&settings, &keys::DEPENDENCY, "depends_on.", notes)?;
         let what = match settings.text_of("condition")? {
@@ -189,6 +191,10 @@ fn dependencies(
         };
         if services.get(&group_of(name.name())).is_some_and(|other| other.key.name() == name.name()) {
             set(&mut table, &group_of(name.name()), Some(what));
+            optional.extend(
+                (!settings.get("required").map_or(Ok(true), Node::flag)?).then(|| group_of(name.name())),
+            );
+            restarts_with.extend(settings.flag_of("restart")?.then(|| group_of(name.name())));
         } else if settings.get("required").map_or(Ok(true), Node::flag)?
             && project.declared("services", &name)?.get("profiles").is_some()
         {
@@ -197,7 +203,11 @@ fn dependencies(
             );
         }
     }
-    Ok(table)
+    set(group, "depends-on", Some(table));
+    for (key, names) in [("optional", optional), ("restarts-with", restarts_with)] {
+        set(group, key, Some(names).filter(|it| !it.is_empty()));
+    }
+    Ok(())
 }
 
 /// `taken` has the host names of the groups before it.

@@ -1,4 +1,4 @@
-//! The keys of a group that follow from one service alone: its image, command, environment, health check and restarts.
+//! The keys of a group that follow from one service alone: its image, command, environment and health check.
 
 use std::path::Path;
 
@@ -6,8 +6,8 @@ use stormglass_files::internal::variables::expansion::Variables;
 use stormglass_files::internal::variables::{EnvFile, Form, Reference, dotenv, words};
 use toml::{Table, Value};
 
-use crate::durations;
 use crate::keys::{self, Notes};
+use crate::life;
 use crate::node::{Node, Result, cleaned, portable};
 use crate::project::{self, Project};
 use crate::variables::{Scope, setting, verbatim};
@@ -40,6 +40,7 @@ pub(crate) fn group(name: &Node, service: &Node, project: &Project, notes: &mut 
         .ok_or_else(|| name.error("the service has neither `image` nor `build`"))?;
     set(&mut group, "image", Some(image));
     set(&mut group, "build", service.get("build").map(|it| build(it, project, notes)).transpose()?);
+    set(&mut group, "pull", (service.text_of("pull_policy")? == Some("never")).then_some(false));
     for key in ["command", "entrypoint"] {
         set(&mut group, key, service.get(key).map(|it| command(it, notes)).transpose()?);
     }
@@ -53,7 +54,7 @@ pub(crate) fn group(name: &Node, service: &Node, project: &Project, notes: &mut 
     );
     set(&mut group, "health", service.get("healthcheck").map(|it| health(it, notes)).transpose()?);
     set(&mut group, "hosts", Some(hosts(service, notes)?));
-    restart(service, &mut group, notes)?;
+    life::add_to(&mut group, service, notes)?;
     Ok(group)
 }
 
@@ -79,6 +80,7 @@ fn build(node: &Node, project: &Project, notes: &mut Notes) -> Result<Table> {
     );
     set(&mut table, "text", verbatim(node, "dockerfile_inline")?);
     set(&mut table, "target", verbatim(node, "target")?);
+    set(&mut table, "network", verbatim(node, "network")?);
     let mut args = Table::new();
     for (name, value) in node.entries_of("args")? {
         set(&mut args, name.name(), value_of(name, value, project, Form::Verbatim)?);
@@ -154,7 +156,11 @@ fn environment(service: &Node, project: &Project, notes: &mut Notes) -> Result<T
 
 fn health(node: &Node, notes: &mut Notes) -> Result<Table> {
     keys::check(node, &keys::HEALTH, "healthcheck.", notes)?;
-    let in_shell = |words: Vec<Value>| [vec!["/bin/sh".into(), "-c".into()], words].concat();
+    let mut table = Table::new();
+    let mut in_shell = |words: Vec<Value>| {
+        set(&mut table, "in-shell", Some(true));
+        words
+    };
     let command = match node.get("test") {
         _ if node.flag_of("disable")? => Some(Vec::new()),
         None => None,
@@ -167,22 +173,10 @@ fn health(node: &Node, notes: &mut Notes) -> Result<Table> {
             _ => return Err(test.error("this must be `NONE`, or `CMD` or `CMD-SHELL` with a command")),
         },
     };
-    let mut table = Table::new();
     set(&mut table, "command", command);
     set(&mut table, "retries", node.get("retries").map(Node::number).transpose()?);
     for key in ["interval", "timeout", "start_period", "start_interval"] {
-        let time = |it: &Node| {
-            durations::microseconds(it.name())
-                .ok_or_else(|| it.error("this must be a duration such as `1m30s`"))
-        };
-        let written = |micros: u64| {
-            if micros.is_multiple_of(1_000_000) {
-                format!("{}s", micros / 1_000_000)
-            } else {
-                format!("{micros}us")
-            }
-        };
-        set(&mut table, &key.replace('_', "-"), node.get(key).map(time).transpose()?.map(written));
+        set(&mut table, &key.replace('_', "-"), node.get(key).map(life::duration).transpose()?);
     }
     Ok(table)
 }
@@ -198,32 +192,4 @@ fn hosts(service: &Node, notes: &mut Notes) -> Result<Table> {
         }
     }
     Ok(table)
-}
-
-fn restart(service: &Node, group: &mut Table, notes: &mut Notes) -> Result<()> {
-    let (node, written, most) =
-        match (service.get("deploy").and_then(|it| it.get("restart_policy")), service.get("restart")) {
-            (Some(policy), _) => {
-                keys::check(policy, &keys::RESTART, "deploy.restart_policy.", notes)?;
-                (
-                    policy,
-                    policy.text_of("condition")?.unwrap_or("any"),
-                    policy.get("max_attempts").map(Node::number).transpose()?,
-                )
-            }
-            (None, Some(node)) => match node.text()?.split_once(':') {
-                Some((policy, most)) => (node, policy, Some(node.with_text(most).number()?)),
-                None => (node, node.name(), None),
-            },
-            (None, None) => return Ok(()),
-        };
-    let policy = match written {
-        "no" | "none" | "" => return Ok(()),
-        "always" | "unless-stopped" | "any" => "always",
-        "on-failure" => "on-failure",
-        _ => return Err(node.error("this must be `no`, `always`, `unless-stopped` or `on-failure`")),
-    };
-    set(group, "restart", Some(policy));
-    set(group, "max-restarts", most.filter(|&most| most > 0));
-    Ok(())
 }

@@ -17,6 +17,7 @@ mod listings;
 mod locks;
 mod names;
 mod records;
+mod reset;
 mod paths;
 mod save;
 mod shared;

@@ -83,7 +83,9 @@ impl Container {
         };
         let mut words = group.entrypoint.clone().unwrap_or_else(|| literal(&image.defaults.entrypoint));
         // Docker takes one empty word for none.
-        words.retain(|word| !word.is_empty());
+        if words == [""] {
+            words.clear();
+        }
         [words, usual, command.to_vec()].concat()
     }
 
@@ -109,12 +111,17 @@ impl Container {
     /// The command of the health check of a group or its image; empty if there is none.
     pub(super) fn health_words(&self, group: &Program, path: &str) -> Result<Vec<String>, Problem> {
         let own = group.health.as_ref().and_then(|health| health.command.clone());
+        let shell = self.image().and_then(|it| it.defaults.shell.as_ref()).filter(|it| !it.is_empty());
+        let shell = shell.map_or(vec!["/bin/sh".to_owned(), "-c".to_owned()], |words| {
+            words.iter().map(|word| escaped(word)).collect()
+        });
         Ok(match (own, self.usual_check(group).test.as_deref().unwrap_or_default()) {
+            (Some(words), _) if group.health.as_ref().is_some_and(|it| it.in_shell) => {
+                [shell, words].concat()
+            }
             (Some(words), _) => words,
             (None, [form, words @ ..]) if form == "CMD" => words.iter().map(|word| escaped(word)).collect(),
-            (None, [form, script]) if form == "CMD-SHELL" => {
-                vec!["/bin/sh".to_owned(), "-c".to_owned(), escaped(script)]
-            }
+            (None, [form, script]) if form == "CMD-SHELL" => [shell, vec![escaped(script)]].concat(),
             (None, _) if group.health.is_some() && self.image.is_none() => {
                 return Err(Problem::new(path, "the health check has no `command`"));
             }

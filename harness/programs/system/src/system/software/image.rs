@@ -28,6 +28,8 @@ pub(crate) struct Defaults {
     pub(crate) user: Option<String>,
     pub(crate) working_dir: Option<String>,
     pub(crate) volumes: Option<BTreeMap<String, serde::de::IgnoredAny>>,
+    pub(crate) stop_signal: Option<String>,
+    pub(crate) shell: Option<Vec<String>>,
     pub(crate) healthcheck: Option<HealthCheck>,
 }
 

@@ -1,0 +1,58 @@
+//! The faults that a platform causes by acting on containers. The engine gives orders, and the nodes carry them out.
+
+use crate::id::{Address, NodeId};
+use crate::time::Time;
+
+/// What a platform does to a container.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Action {
+    /// It stops gracefully, and starts again.
+    Restart,
+    /// The same, with another address.
+    Move,
+    /// It stops gracefully when it has its turn, and a new one takes its place.
+    Replace,
+    /// Its largest process is killed.
+    OomKill,
+    /// Its processes get no new descriptors.
+    ExhaustDescriptors,
+}
+
+/// What a fault wants of one node.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct Order {
+    /// The index of the fault in the plan.
+    pub fault: usize,
+    /// The node.
+    pub node: NodeId,
+    /// What happens to it.
+    pub action: Action,
+    /// Whether the planned end of the fault is still to come. Until then, a stopped container stays stopped.
+    pub is_held: bool,
+    /// Whether the node has begun to carry it out. Other orders are withdrawn when all faults end.
+    pub has_begun: bool,
+}
+
+/// What a node has done for a fault. The fault ends when it has no orders left.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub struct Outcome {
+    /// The index of the fault in the plan.
+    pub fault: usize,
+    /// How many containers or processes have ended.
+    pub ended: u64,
+    /// How many calls have failed.
+    pub refused: u64,
+}
+
+/// What the engine and the nodes know of the platform.
+#[derive(Clone, Debug, Default)]
+pub struct Platform {
+    /// The open orders, oldest first. A node is woken when its orders change, and removes those that it has carried out.
+    pub orders: Vec<Order>,
+    /// The engine takes these after each step.
+    pub outcomes: Vec<Outcome>,
+    /// No fault is active or begins before this time.
+    pub calm_until: Time,
+    /// These hosts are woken when all faults end.
+    pub awaiting_calm: Vec<Address>,
+}

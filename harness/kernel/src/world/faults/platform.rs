@@ -1,0 +1,84 @@
+//! Faults of the platform around containers. They become orders, which the nodes carry out in their own time.
+
+use stormglass_core::internal::platform::{Action, Order, Outcome};
+use stormglass_core::random::CausalId;
+use stormglass_core::time::Time;
+use stormglass_plan::fault::OpenFault;
+
+use crate::queue::FOLLOW_UP;
+use crate::schedule::ControlEvent;
+use crate::world::control::Control;
+use crate::world::key_of;
+
+/// What a fault orders, if it is one of a platform.
+pub(super) const fn action_of(fault: &OpenFault) -> Option<Action> {
+    Some(match fault {
+        OpenFault::GracefulRestart(_) => Action::Restart,
+        OpenFault::NewAddress(_) => Action::Move,
+        OpenFault::Replace(_) => Action::Replace,
+        OpenFault::OomKill(_) => Action::OomKill,
+        OpenFault::NoDescriptors(_) => Action::ExhaustDescriptors,
+        _ => return None,
+    })
+}
+
+impl dyn Control + '_ {
+    pub(super) fn order_node(&mut self, fault: usize, id: CausalId, action: Action, host: u32) {
+        let plan = self.plan();
+        let Some(&node) = plan.cluster.nodes().get(host as usize) else { return };
+        let is_held = plan.faults[fault].inject.kind().lasts().is_some();
+        self.parts().faults.keep_open(fault);
+        self.parts().hosts.commons.platform.orders.push(Order {
+            fault,
+            node,
+            action,
+            is_held,
+            has_begun: false,
+        });
+        self.schedule(self.now(), id, ControlEvent::Woken { host });
+    }
+
+    /// The planned end of a fault has come. Returns whether nodes still have work to do for it.
+    pub(super) fn release_orders(&mut self, fault: usize, id: CausalId) -> bool {
+        let (plan, now) = (self.plan(), self.now());
+        let platform = &mut self.parts().hosts.commons.platform;
+        let is_last_moment = now < platform.calm_until;
+        let own = Vec::from_iter(platform.orders.iter().filter(|it| it.fault == fault).map(|it| it.node));
+        platform.orders.retain_mut(|order| {
+            order.is_held &= order.fault != fault;
+            order.fault != fault
+                || order.action != Action::ExhaustDescriptors && (order.has_begun || !is_last_moment)
+        });
+        let has_work = platform.orders.iter().any(|it| it.fault == fault);
+        for node in own {
+            let host = plan.cluster.index_of(node.into()).expect("orders are for nodes") as u32;
+            self.schedule(now, id.child(FOLLOW_UP).child(key_of(node.into())), ControlEvent::Woken { host });
+        }
+        has_work && !is_last_moment
+    }
+
+    /// All faults end, and none begins before this time.
+    pub(super) fn announce_calm(&mut self, until: Time, id: CausalId) {
+        let (plan, now) = (self.plan(), self.now());
+        let platform = &mut self.parts().hosts.commons.platform;
+        platform.calm_until = platform.calm_until.max(until);
+        for address in std::mem::take(&mut platform.awaiting_calm) {
+            let host = plan.cluster.index_of(address).expect("only members wait") as u32;
+            self.schedule(now, id.child(FOLLOW_UP).child(key_of(address)), ControlEvent::Woken { host });
+        }
+    }
+
+    /// Takes what nodes have done in a step.
+    pub(in crate::world) fn take_outcomes(&mut self, step: CausalId) {
+        let outcomes = std::mem::take(&mut self.parts().hosts.commons.platform.outcomes);
+        for (number, Outcome { fault, ended, refused }) in (0..).zip(outcomes) {
+            let parts = self.parts();
+            let effect = parts.faults.effect(fault);
+            effect.downs += ended;
+            effect.disturbed += refused;
+            if parts.hosts.commons.platform.orders.iter().all(|it| it.fault != fault) {
+                self.schedule(self.now(), step.child(number), ControlEvent::EndFault { fault: fault as u32 });
+            }
+        }
+    }
+}
