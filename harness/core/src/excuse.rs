@@ -36,6 +36,8 @@ pub enum Harm {
     StopsClient,
     /// Its clients lose their memory.
     KillsClient,
+    /// Its nodes get a stop signal, and time to finish their work.
+    StopsGracefully,
 }
 
 /// A fault that has begun, with what it does.

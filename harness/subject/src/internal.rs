@@ -1,5 +1,6 @@
 //! What only the crates of Stormglass share. Nothing here is promised to other programs.
 
+pub mod boot_progress;
 pub mod incidents;
 pub mod log_lines;
 pub mod vocabulary;

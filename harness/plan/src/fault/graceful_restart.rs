@@ -29,6 +29,7 @@ impl Definition for GracefulRestart {
     const NEEDS: Option<&str> = Some("it needs a program that runs at that moment");
     const NEEDS_PROGRAMS: Option<&str> = Some("it has no processes on which a platform could act");
     const IS_OF_PLATFORM: bool = true;
+    const HARMS: &[Harm] = &[Harm::StopsGracefully];
 
     fn draw(_: &DrawContext, draws: &mut Draws) -> Self {
         GracefulRestart { target: weighted(draws, &[(3, Target::One), (1, Target::Leader), (1, Target::All)]).clone() }

@@ -214,7 +214,10 @@ pub(crate) fn release(os: &mut Os, id: FileId) {
             files.pipes.remove(pipe);
             files.fifos.retain(|_, other| *other != pipe);
         }
-        Object::Inet(socket) => os.network.close(socket),
+        Object::Inet(socket) => {
+            crate::requests::note_close(os, socket);
+            os.network.close(socket);
+        }
         Object::Unix(socket) => unix::close(os, socket),
         Object::Watcher(instance) => os.fs.watches.close(instance),
         Object::Terminal(index, side) => terminal::close(os, index, side),

@@ -80,6 +80,10 @@ pub struct HostConfig {
     pub has_channel: bool,
     /// Until a program has asked its first question, `getrandom` takes its bytes from these numbers instead of those of the run.
     pub first_draws: Option<Draws>,
+    /// The bytes of memory that all processes may fill.
+    pub memory_limit: Option<u64>,
+    /// The soft and the hard limit on descriptors with which commands start.
+    pub open_files: Option<[u64; 2]>,
 }
 
 /// A real folder with the files of an image.
@@ -173,6 +177,8 @@ impl Config {
                 reached: None,
                 has_channel: false,
                 first_draws: None,
+                memory_limit: None,
+                open_files: None,
             },
         }
     }
@@ -309,6 +315,15 @@ pub enum Notice {
     /// A program waits for the standard input of this job, which is empty.
     #[doc(hidden)]
     WantsInput(Job),
+    /// The processes have filled more memory than their limit. The largest one has this name, and is killed next.
+    #[doc(hidden)]
+    OutOfMemory(String),
+    /// The processes seem to exceed that limit, but this one keeps pages that it has freed, so their use is not known.
+    #[doc(hidden)]
+    UnknownMemory(String),
+    /// A call has failed because a fault keeps its process from getting descriptors.
+    #[doc(hidden)]
+    NoDescriptor,
     /// The machine cannot continue. All its processes are gone.
     Failed(Failure),
     /// The process with this id has written these bytes to a file of assertions, or has passed them to the library.

@@ -27,6 +27,8 @@ mod debugger;
 mod coverage;
 mod calls;
 mod tasks;
+mod resources;
+mod requests;
 mod credentials;
 mod descriptors;
 mod readiness;
@@ -54,8 +56,10 @@ pub use stormglass_tracer::arch::{
 #[doc(hidden)]
 pub mod internal {
     pub use crate::calls::reference_page;
+    pub use crate::machine::containers;
     pub use crate::machine::disturbing::{awaits_syncs, connections_with, start_jitter};
     pub use crate::machine::scripting::{answer, finish_syncs};
+    pub use crate::requests::Unanswered;
     pub use crate::scheduler::endless_turns::EndlessTurns;
     pub use stormglass_tracer::arch::{CHANNEL, asker};
 }

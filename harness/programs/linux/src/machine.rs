@@ -1,5 +1,6 @@
 //! One boot of a host, as the simulation drives it.
 
+pub mod containers;
 mod copies;
 pub(crate) mod disturbing;
 mod inspection;
@@ -26,8 +27,10 @@ use crate::interface::{Command, Config, Failure, Host, Job, Notice, Obstacle, St
 use crate::net::{Network, Packet};
 use crate::os::{Os, Report};
 use crate::paths::{self, Follow};
+use crate::resources;
 use crate::scheduler::Scheduler;
-use crate::tasks::{self, INIT, Tasks};
+use crate::tasks::namespace::OUTSIDE;
+use crate::tasks::{self, Tasks};
 
 /// One boot of a host: its processes, sockets and files. Dropping it kills the processes. It stays on its thread.
 ///
@@ -86,6 +89,8 @@ impl Machine {
             busy_waits: Default::default(),
             seen: crate::coverage::Seen::new(config.host.reached.clone()),
             activity: 0,
+            resources: Default::default(),
+            requests: Default::default(),
             debugger: None,
             config,
         };
@@ -119,7 +124,7 @@ impl Machine {
     pub fn list(&mut self, path: &str, host: &mut Host<'_>) -> Vec<(String, bool)> {
         self.on(host, |Machine { os, .. }| {
             let find =
-                |os: &mut Os, from, path: &[u8]| paths::walk(os, INIT, from, path, Follow::Yes).ok()?.file;
+                |os: &mut Os, from, path: &[u8]| paths::walk(os, OUTSIDE, from, path, Follow::Yes).ok()?.file;
             let Some(folder) = find(os, ROOT, path.as_bytes()) else { return Vec::new() };
             let entries = os.fs.list(folder).into_iter().map(|(name, _)| {
                 let inode = find(os, folder, &name).map(|ino| os.fs.inode(ino));
@@ -263,7 +268,7 @@ impl Machine {
 
     /// Sends `SIGTERM` to the first process of a job. If that has gone into the background, to those that it has left behind.
     pub fn terminate(&mut self, job: Job, host: &mut Host<'_>) {
-        self.on(host, |machine| tasks::terminate_job(&mut machine.os, job));
+        self.on(host, |machine| tasks::signal_job(&mut machine.os, job, libc::SIGTERM));
     }
 
     /// Forgets the syncs in progress, which a crash has aborted.
@@ -353,6 +358,8 @@ impl Machine {
         let os = &mut self.os;
         os.fs.store_synced();
         crate::calls::complete_async_io(os);
+        resources::enforce_memory_limit(os);
+        let before = os.clock.now;
         let result = if self.is_paused { Ok(None) } else { self.scheduler.run(os) };
         let wake = result.unwrap_or_else(|failure| {
             tasks::kill_job(os, None);
@@ -360,7 +367,8 @@ impl Machine {
             None
         });
         let sender = channel::read(os).then_some(os.clock.now);
-        [wake, sender, os.fs.write_back(os.clock.now)].into_iter().flatten().min()
+        let measuring = resources::next_measuring(os, before);
+        [wake, sender, measuring, os.fs.write_back(os.clock.now)].into_iter().flatten().min()
     }
 
     /// Does something with the clocks, random numbers and disk of the host.
@@ -408,7 +416,7 @@ impl Machine {
     fn create_folders(&mut self, path: &str) -> Result<Ino, Errno> {
         let (mut folder, is_on_disk, os) = (ROOT, self.is_on_disk(path), &mut self.os);
         for name in path.split('/').filter(|name| !name.is_empty()) {
-            let found = paths::walk(os, INIT, folder, name.as_bytes(), Follow::Yes)?;
+            let found = paths::walk(os, OUTSIDE, folder, name.as_bytes(), Follow::Yes)?;
             folder = match found.file {
                 Some(ino) if os.fs.inode(ino).is_folder() => ino,
                 Some(_) => return Err(Errno::ENOTDIR),

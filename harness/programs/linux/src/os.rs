@@ -37,6 +37,8 @@ pub(crate) struct Os {
     pub(crate) preempting: crate::scheduler::preemption::Preempting,
     pub(crate) busy_waits: crate::scheduler::busy_waits::BusyWaits,
     pub(crate) jitter: Option<crate::scheduler::jitter::Jitter>,
+    pub(crate) resources: crate::resources::Resources,
+    pub(crate) requests: crate::requests::Requests,
     pub(crate) seen: crate::coverage::Seen,
     /// Counts everything that may have made a file ready. While it stays the same, the scheduler need not look at files again.
     pub(crate) activity: u64,

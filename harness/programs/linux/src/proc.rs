@@ -6,11 +6,13 @@ mod system;
 
 use crate::descriptors::{FileId, Object, terminal::Side};
 use crate::fs::{Content, Ino, Inode, Kind, PROC, Place};
+use crate::interface::Config;
 use crate::os::Os;
 use crate::simpler;
-use crate::tasks::Id;
+use crate::tasks::namespace::{First, SUPERVISED};
+use crate::tasks::{INIT, Id};
 
-pub(crate) use system::{MEMORY, RELEASE, fixed_files, missing};
+pub(crate) use system::{MEMORY, RELEASE, missing};
 
 /// A file whose content or target is computed when it is used.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -36,6 +38,19 @@ pub(crate) enum Destination {
     File(Ino),
     /// An open file that is not in the tree, such as a pipe.
     Open(FileId),
+}
+
+/// The files whose content is the same for a whole boot. Runtimes fit their heaps to the limit of memory that they find here.
+pub(crate) fn fixed_files(config: &Config) -> Vec<(String, String)> {
+    let mut files = system::fixed_files(config);
+    if let Some(limit) = config.host.memory_limit {
+        for (name, value) in [("max", limit), ("swap.max", 0), ("swap.current", 0)] {
+            let path = format!("/sys/fs/cgroup/memory.{name}");
+            files.retain(|(other, _)| *other != path);
+            files.push((path, format!("{value}\n")));
+        }
+    }
+    files
 }
 
 pub(crate) fn changing_files() -> impl Iterator<Item = (&'static str, Entry)> {
@@ -86,8 +101,10 @@ pub(crate) fn refresh(os: &mut Os, folder: Ino) {
 
 /// Gives a folder one folder for each of these ids, and for no other.
 fn set_folders(os: &mut Os, folder: Ino, ids: &[Id]) {
+    let has_supervisor = folder == PROC && os.tasks.first == First::Supervisor;
+    let is_gone = |id: Id| !(ids.contains(&id) || has_supervisor && id == INIT);
     for (name, _) in os.fs.list(folder) {
-        if str::from_utf8(&name).ok().and_then(|it| it.parse().ok()).is_some_and(|id| !ids.contains(&id)) {
+        if str::from_utf8(&name).ok().and_then(|it| it.parse().ok()).is_some_and(is_gone) {
             os.fs.remove_built_in(folder, &name);
         }
     }
@@ -122,6 +139,19 @@ fn add(os: &mut Os, folder: Ino, name: &str, entry: Entry) {
     let permissions = if entry.file_type() == libc::S_IFLNK { 0o777 } else { 0o444 };
     let ino = os.fs.add_anonymous(Inode::new(Kind::Proc(entry), Place::ReadOnly, permissions, os.fs.now));
     os.fs.attach(folder, name.as_bytes(), ino);
+}
+
+/// Adds the folder of a container's supervisor, which has the same descriptors and environment as its program.
+pub(crate) fn add_supervisor(os: &mut Os) {
+    let folder = os.fs.install_folder(PROC, b"1");
+    let links = ["cgroup", "cwd", "environ", "fd", "mountinfo", "mounts", "root"]
+        .map(|name| (name, Kind::Link(format!("../{SUPERVISED}/{name}").into()), 0o777));
+    let texts = [("comm", "docker-init\n"), ("cmdline", "/sbin/docker-init\0--\0")]
+        .map(|(name, text)| (name, Kind::File(Content::Bytes(text.into())), 0o444));
+    for (name, kind, permissions) in links.into_iter().chain(texts) {
+        let ino = os.fs.add_anonymous(Inode::new(kind, Place::ReadOnly, permissions, os.fs.now));
+        os.fs.attach(folder, name.as_bytes(), ino);
+    }
 }
 
 /// Removes the folder of a process that has ended.

@@ -3,6 +3,7 @@
 mod exec;
 mod lifecycle;
 pub(crate) mod futex;
+pub(crate) mod namespace;
 pub(crate) mod signals;
 pub(crate) mod stacks;
 
@@ -13,7 +14,7 @@ use std::rc::Rc;
 use stormglass_tracer::{Copier, Error, Loaded, Tracer};
 
 pub(crate) use exec::{load, replace_program, start_job};
-pub(crate) use lifecycle::{close_input, end_process, end_thread, kill_job, tell_parent, terminate_job};
+pub(crate) use lifecycle::{close_input, end_process, end_thread, kill_job, signal_job, tell_parent};
 
 use crate::calls::Pending;
 use crate::clock::{Deadline, Nanos};
@@ -27,7 +28,7 @@ use signals::{ProcessSignals, ThreadSignals};
 /// The id of a process or thread. A process has that of its first thread.
 pub(crate) type Id = i32;
 
-/// The parent of commands and orphans. It has no thread, and reaps its children at once.
+/// The parent of orphans. [`namespace::First`] says what it is.
 pub(crate) const INIT: Id = 1;
 const FIRST_ID: Id = 100;
 
@@ -42,7 +43,8 @@ pub(crate) struct Tasks {
     /// How often a process has ended, stopped or continued.
     pub(crate) changes: u64,
     pub(crate) signals_sent: u64,
-    /// The number of ids that have been given out.
+    pub(crate) first: namespace::First,
+    /// The last id that has been given out, less [`FIRST_ID`].
     ids: Id,
     /// Orders the waiters of futexes, and tells shared mappings apart.
     pub(crate) tickets: u64,

@@ -154,8 +154,7 @@ fn map_again(
 
 /// Copies the pages of a private mapping that are no longer those of its file, whatever their rights.
 fn copy_changed_pages(original: &Thread, copy: &Thread, mapping: &Mapping) -> std::io::Result<()> {
-    // The bits of an entry of `/proc/PID/pagemap`.
-    const PRESENT_OR_SWAPPED: u64 = 3 << 62;
+    // A bit of an entry of `/proc/PID/pagemap`.
     const OF_FILE: u64 = 1 << 61;
     let path = |thread: &Thread, name: &str| format!("/proc/{}/{name}", thread.memory().0);
     let (states, from) = (File::open(path(original, "pagemap"))?, File::open(path(original, "mem"))?);
@@ -166,7 +165,7 @@ fn copy_changed_pages(original: &Thread, copy: &Thread, mapping: &Mapping) -> st
         states.read_exact_at(entries.as_flattened_mut(), start / PAGE * 8)?;
         for (address, &entry) in (start..).step_by(PAGE as usize).zip(&*entries) {
             let entry = u64::from_ne_bytes(entry);
-            if entry & PRESENT_OR_SWAPPED != 0 && entry & OF_FILE == 0 {
+            if entry & crate::usage::HAS_PAGE != 0 && entry & OF_FILE == 0 {
                 from.read_exact_at(&mut page, address)?;
                 to.write_all_at(&page, address)?;
             }

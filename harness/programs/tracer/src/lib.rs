@@ -51,6 +51,7 @@ mod spin;
 #[allow(missing_docs, reason = "its items are hidden")]
 mod stack;
 mod thread;
+mod usage;
 mod vdso;
 
 #[doc(hidden)]

@@ -130,6 +130,10 @@ impl Call<'_> {
 
     /// The lowest free descriptor from `first` on.
     pub(super) fn free_descriptor(&mut self, first: i32) -> Result<i32, Errno> {
+        if self.os.resources.exhausted.contains(&self.process) {
+            self.os.report.notices.push(crate::interface::Notice::NoDescriptor);
+            return Err(Errno::EMFILE);
+        }
         let number = self.own_process().descriptors.free(first);
         if (number as u64) < self.descriptor_limit() { Ok(number) } else { Err(Errno::EMFILE) }
     }

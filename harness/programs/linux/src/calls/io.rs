@@ -235,7 +235,10 @@ pub(super) fn give(call: &mut Call<'_>, id: FileId, bytes: &[u8]) -> Result<usiz
     match &mut os.files.get_mut(id).object {
         &mut Object::Pipe(pipe) => os.files.pipes[pipe].write(bytes),
         &mut Object::Terminal(index, side) => descriptors::terminal::write(os, index, side, bytes),
-        &mut Object::Inet(socket) => os.network.write(socket, bytes),
+        &mut Object::Inet(socket) => {
+            crate::requests::note_write(os, socket);
+            os.network.write(socket, bytes)
+        }
         &mut Object::Unix(socket) => os.files.unix.send(socket, None, bytes, (&[], author)),
         &mut Object::Output(job, stream) => {
             os.report.output += bytes.len() as u64;

@@ -100,7 +100,8 @@ fn send_message(call: &mut Call<'_>, id: FileId, header: u64, flags: i32) -> Out
 /// Binds a socket to `/dev/log`, if the machine has that.
 pub(crate) fn open_log(os: &mut Os) {
     if let Ok(Some(file)) =
-        paths::walk(os, crate::tasks::INIT, crate::fs::ROOT, b"/dev/log", Follow::Yes).map(|it| it.file)
+        paths::walk(os, crate::tasks::namespace::OUTSIDE, crate::fs::ROOT, b"/dev/log", Follow::Yes)
+            .map(|it| it.file)
     {
         let socket = os.files.unix.open(libc::SOCK_DGRAM, [1, 0, 0]);
         os.files.unix.get(socket).purpose = Purpose::Log;
@@ -181,6 +182,7 @@ pub(super) fn send(
         Socket::Inet(socket) if is_stream => {
             let len = call.shortened_write(id, bytes.len());
             call.os.network.expect_more(socket, flags & libc::MSG_MORE != 0);
+            crate::requests::note_write(call.os, socket);
             let written = call.os.network.write(socket, &bytes[..len])?;
             is_short = written == len && len < bytes.len();
             Ok(written)
@@ -324,7 +326,9 @@ fn take(call: &mut Call<'_>, socket: Socket, most: usize, keeps: bool) -> Result
             if short.is_some() {
                 call.os.network.edges_mut(socket).readable();
             }
-            call.os.network.read(socket, short.unwrap_or(most))?
+            let bytes = call.os.network.read(socket, short.unwrap_or(most))?;
+            crate::requests::note_read(call.os, socket, &bytes);
+            bytes
         }
         Socket::Unix(socket) => {
             let message = call.os.files.unix.receive(socket, most, keeps)?;

@@ -12,7 +12,7 @@ use crate::tasks::futex::SharedMapping;
 pub(crate) struct Segment {
     id: i32,
     key: i32,
-    file: Ino,
+    pub(crate) file: Ino,
     creator: Id,
     /// Whether it ends with its last mapping.
     is_removed: bool,

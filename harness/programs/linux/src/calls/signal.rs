@@ -6,8 +6,9 @@ use super::call::{Call, OnSignal, only};
 use super::{Abort, Arguments, Outcome, Wait, done};
 use crate::descriptors::Object;
 use crate::interface::Exit;
+use crate::tasks::namespace::{First, SUPERVISED};
 use crate::tasks::signals::{self, Action, Info, Target, UNBLOCKABLE};
-use crate::tasks::{self, Id};
+use crate::tasks::{self, INIT, Id};
 
 const SMALLEST_STACK: u64 = 2048;
 
@@ -188,9 +189,14 @@ fn read_info(call: &Call<'_>, signal: u64, address: u64) -> Result<Info, Errno> 
 
 fn kill(call: &mut Call<'_>, wanted: Id, info: Info) -> Outcome {
     let own_group = call.own_process().family.group;
+    if wanted == INIT && call.os.tasks.first == First::Supervisor {
+        let is_passed_on = ![libc::SIGKILL, libc::SIGSTOP, libc::SIGCHLD].contains(&info.signal);
+        let info = Info::from_process(if is_passed_on { info.signal } else { 0 }, libc::SI_USER, INIT);
+        return send(call, &[Target::Process(SUPERVISED)], info);
+    }
     let matching = call.os.tasks.families().filter(|&(id, family)| match wanted {
         0 => family.group == own_group,
-        -1 => id != call.process,
+        -1 => id != call.process && id != INIT,
         ..0 => family.group == wanted.wrapping_neg(),
         _ => id == wanted,
     });

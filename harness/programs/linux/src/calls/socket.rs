@@ -199,7 +199,8 @@ fn bind(call: &mut Call<'_>, socket: Socket, address: &Address) -> Result<(), Er
 
 fn allows_foreign_addresses(call: &mut Call<'_>, is_ipv6: bool) -> bool {
     let path = format!("/proc/sys/net/ipv{}/ip_nonlocal_bind", if is_ipv6 { 6 } else { 4 });
-    let found = paths::walk(call.os, crate::tasks::INIT, crate::fs::ROOT, path.as_bytes(), Follow::Yes);
+    let found =
+        paths::walk(call.os, crate::tasks::namespace::OUTSIDE, crate::fs::ROOT, path.as_bytes(), Follow::Yes);
     found.and_then(|found| call.os.fs.read(found.existing()?, 0, 1)).is_ok_and(|first| first == b"1")
 }
 

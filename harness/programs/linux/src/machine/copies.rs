@@ -47,6 +47,8 @@ impl Machine {
             preempting: os.preempting.clone(),
             busy_waits: os.busy_waits.clone(),
             seen: os.seen.clone(),
+            resources: os.resources.clone(),
+            requests: os.requests.clone(),
             debugger: None,
             ..*os
         };

@@ -7,8 +7,9 @@ use nix::errno::Errno;
 use stormglass_tracer::{Error, Image};
 
 use super::lifecycle::{continue_vfork_parent, remove_thread};
+use super::namespace::OUTSIDE;
 use super::signals::{ProcessSignals, ThreadSignals};
-use super::{Family, INIT, Id, Process, Program, Thread};
+use super::{Family, Id, Process, Program, Thread};
 use crate::calls::{Abort, MOST_DESCRIPTORS};
 use crate::clock::Base;
 use crate::credentials::Credentials;
@@ -136,7 +137,7 @@ pub(crate) fn replace_program(os: &mut Os, caller: Id, loaded: Loaded) {
 /// Starts the first process of a job, in a session of its own.
 pub(crate) fn start_job(os: &mut Os, command: &Command) -> Result<Job, Failure> {
     let folder =
-        paths::walk(os, INIT, ROOT, command.folder.as_bytes(), Follow::Yes).and_then(|it| it.existing());
+        paths::walk(os, OUTSIDE, ROOT, command.folder.as_bytes(), Follow::Yes).and_then(|it| it.existing());
     let folder = folder.ok().filter(|&ino| os.fs.inode(ino).is_folder());
     let folder = folder.ok_or_else(|| Failure::new(format!("there is no folder {}", command.folder)))?;
     os.report.obstacles.retain(|old| !matches!(old, Obstacle::MissingFile(_)));
@@ -170,14 +171,17 @@ pub(crate) fn start_job(os: &mut Os, command: &Command) -> Result<Job, Failure> 
     let mut limits = [[UNLIMITED; 2]; 16];
     limits[libc::RLIMIT_STACK as usize] = [8 << 20, UNLIMITED];
     limits[libc::RLIMIT_CORE as usize] = [0, UNLIMITED];
-    limits[libc::RLIMIT_NOFILE as usize] =
-        [if os.config.host.image.is_some() { MOST_DESCRIPTORS } else { 1024 }, MOST_DESCRIPTORS];
+    limits[libc::RLIMIT_NOFILE as usize] = os
+        .config
+        .host
+        .open_files
+        .unwrap_or([if os.config.host.image.is_some() { MOST_DESCRIPTORS } else { 1024 }, MOST_DESCRIPTORS]);
     os.fs.hold(folder);
     os.fs.hold(ROOT);
     let process = Process {
         family: Family {
             job,
-            parent: INIT,
+            parent: os.tasks.parent_of_command(id),
             group: id,
             session: id,
             exit_signal: libc::SIGCHLD,
@@ -210,8 +214,8 @@ fn load_command(os: &mut Os, folder: Ino, command: &Command) -> Result<Loaded, A
     let environment = command.environment.iter().map(|(name, value)| string(format!("{name}={value}")));
     let environment: Vec<CString> = environment.collect::<Result<_, _>>()?;
     let path = in_path(os, folder, command).unwrap_or_else(|| command.path.clone());
-    let ino = paths::walk(os, INIT, folder, path.as_bytes(), Follow::Yes)?.existing()?;
-    load(os, (INIT, folder), (path.as_bytes(), ino), arguments, &environment)
+    let ino = paths::walk(os, OUTSIDE, folder, path.as_bytes(), Follow::Yes)?.existing()?;
+    load(os, (OUTSIDE, folder), (path.as_bytes(), ino), arguments, &environment)
 }
 
 /// In a container, a name without `/` is looked up in the `PATH` of the command.
@@ -219,7 +223,8 @@ fn in_path(os: &mut Os, folder: Ino, command: &Command) -> Option<String> {
     let is_name = os.config.host.image.is_some() && !command.path.contains('/');
     let (_, search) = command.environment.iter().find(|(name, _)| is_name && name == "PATH")?;
     search.split(':').map(|above| format!("{above}/{}", command.path)).find(|path| {
-        let found = paths::walk(os, INIT, folder, path.as_bytes(), Follow::Yes).ok().and_then(|it| it.file);
+        let found =
+            paths::walk(os, OUTSIDE, folder, path.as_bytes(), Follow::Yes).ok().and_then(|it| it.file);
         found.is_some_and(|ino| !os.fs.inode(ino).is_folder() && os.fs.allows(ino, libc::X_OK).is_ok())
     })
 }

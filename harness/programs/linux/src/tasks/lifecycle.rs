@@ -2,7 +2,7 @@
 
 use super::signals::{self, Info, Target};
 use super::stacks::{self, Stacks};
-use super::{Family, INIT, Id, State, futex};
+use super::{Family, INIT, Id, State, futex, namespace};
 use crate::calls::{Pending, Wait};
 use crate::descriptors;
 use crate::interface::{Exit, Job, Notice};
@@ -30,6 +30,7 @@ pub(super) fn remove_thread(os: &mut Os, id: Id) -> stormglass_tracer::Thread {
 }
 
 pub(crate) fn end_process(os: &mut Os, id: Id, exit: Exit) {
+    let exit = os.tasks.true_cause(id, exit);
     let name = os.tasks.processes.get(&id).map(|process| process.program.name());
     let (caller, has_crashed) =
         (os.tasks.caller, exit.is_fault() || exit == Exit::Signal(libc::SIGABRT as u8));
@@ -52,6 +53,7 @@ pub(crate) fn end_process(os: &mut Os, id: Id, exit: Exit) {
         close_input(os, family.job);
         os.report.notices.push(Notice::Ended(family.job));
     }
+    namespace::end_with(os, id);
     hand_over_children(os, id, family.parent);
     announce_end(os, id);
 }
@@ -98,13 +100,21 @@ pub(crate) fn kill_job(os: &mut Os, job: Option<Job>) {
     }
 }
 
-/// Asks a job to end, as a service manager does.
-pub(crate) fn terminate_job(os: &mut Os, job: Job) {
+/// Sends a signal to a job, as a service manager does.
+pub(crate) fn signal_job(os: &mut Os, job: Job, signal: i32) {
     let is_running = os.tasks.processes.contains_key(&job.0);
     let is_main =
         |&(id, it): &(Id, Family)| if is_running { id == job.0 } else { it.job == job && it.parent == INIT };
-    for (id, _) in os.tasks.families().filter(is_main).collect::<Vec<_>>() {
-        signals::send(os, Target::Process(id), Info::from_process(libc::SIGTERM, libc::SI_USER, INIT));
+    for (id, family) in os.tasks.families().filter(is_main).collect::<Vec<_>>() {
+        match signal {
+            // From outside, this signal also reaches process 1.
+            libc::SIGKILL => end_process(os, id, Exit::Signal(signal as u8)),
+            _ => signals::send(
+                os,
+                Target::Process(id),
+                Info::from_process(signal, libc::SI_USER, family.parent),
+            ),
+        }
     }
 }
 

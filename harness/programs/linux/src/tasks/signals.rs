@@ -297,6 +297,9 @@ pub(crate) fn send(os: &mut Os, target: Target, info: Info) {
 }
 
 fn act_by_default(os: &mut Os, process: Id, signal: i32) {
+    if os.tasks.is_spared(process, signal) {
+        return;
+    }
     if bit(signal) & STOPPING != 0 {
         set_stopped(os, process, signal);
     } else if bit(signal) & HARMLESS == 0 {

@@ -8,10 +8,13 @@
 mod exits;
 mod health;
 mod incarnation;
+mod life;
 mod messages;
 mod operator;
+mod platform;
 pub(crate) mod port;
 mod process_events;
+mod restarts;
 mod schedule;
 mod service;
 mod side_commands;
@@ -24,9 +27,9 @@ use stormglass_core::context::Context;
 use stormglass_core::disk::{DiskError, SyncId};
 use stormglass_core::id::Address;
 use stormglass_core::system::{Awaited, HostEvent, Node, Role};
-use stormglass_core::time::{Duration, Time};
-use stormglass_linux::internal::{awaits_syncs, connections_with};
-use stormglass_linux::{Command, Job, Machine};
+use stormglass_core::time::Time;
+use stormglass_linux::internal::connections_with;
+use stormglass_linux::{Command, Machine};
 
 use crate::system::host::cluster_state::{ClusterState, wake_all};
 use crate::system::host::context::{Cx, HostSystem};
@@ -37,12 +40,9 @@ use crate::system::output::evidence::Evidence;
 use crate::system::settings::group::Group;
 use crate::system::settings::launch::Launch;
 use crate::system::settings::layout::ip_of;
-use health::Probes;
-use incarnation::Incarnation;
 use operator::Operator;
 use port::Port;
 use service::{Action, Service, Stage};
-use side_commands::Helper;
 
 /// A host that runs the command of its group.
 #[derive(Clone)]
@@ -58,22 +58,14 @@ pub(crate) struct ProgramNode {
     service: Service,
     /// The clients that wait until the program is ready.
     waiting: Vec<Address>,
-    /// Whether the run has begun with this boot, and the program has neither started nor met a fault of its host since.
-    is_first_start: bool,
-    helpers: Vec<(Job, Helper)>,
-    probes: Probes,
     /// How often the state of the cluster has called for a sync.
     syncs: usize,
-    /// How its program has last exited, and what it had logged.
-    last_exit: Option<(String, Evidence)>,
 }
 
 impl ProgramNode {
     pub(crate) fn new(member: Member) -> ProgramNode {
         let (group, _) = member.layout.position(member.address.node().expect("this is a node"));
-        let incarnation = Incarnation::new(Time::ZERO, &member.settings.groups[group]);
-        let service =
-            Service { stage: Stage::Killed, needs_marker: false, incarnation, exits: (0, 0), restarts: 0 };
+        let service = Service::new(&member.settings.groups[group]);
         ProgramNode {
             port: Port::new(&member),
             member,
@@ -83,11 +75,7 @@ impl ProgramNode {
             host: HostDriver::default(),
             service,
             waiting: Vec::new(),
-            is_first_start: false,
-            helpers: Vec::new(),
-            probes: Probes::default(),
             syncs: 0,
-            last_exit: None,
         }
     }
 
@@ -104,7 +92,8 @@ impl ProgramNode {
 
     /// When the last health check that has ended began, if it has a check and its program runs.
     pub(crate) fn last_probe(&self) -> Option<Time> {
-        (self.launch().health.is_some() && self.service.incarnation.is_ready).then_some(self.probes.judged)
+        (self.launch().health.is_some() && self.service.incarnation.is_ready)
+            .then_some(self.service.probes.judged)
     }
 
     pub(crate) const fn waits_for_others(&self) -> bool {
@@ -113,7 +102,7 @@ impl ProgramNode {
 
     /// Why it may not be ready.
     pub(crate) fn evidence(&self) -> Evidence {
-        if let (Some((_, evidence)), Stage::Before(_)) = (&self.last_exit, self.service.stage) {
+        if let (Some((_, evidence)), Stage::Before(_)) = (&self.service.last_exit, self.service.stage) {
             return evidence.clone();
         }
         self.host.evidence().with_stacks(&self.stuck_threads())
@@ -140,6 +129,11 @@ impl ProgramNode {
 
     pub(crate) const fn is_running(&self) -> bool {
         matches!(self.service.stage, Stage::Running(_))
+    }
+
+    /// Whether its program still has time to react to its stop signal.
+    pub(crate) const fn is_stopping(&self) -> bool {
+        matches!(self.service.stage, Stage::Stopping(_))
     }
 
     /// Whether it is a closure that counts as ready only because it has run for a while.
@@ -183,7 +177,7 @@ impl ProgramNode {
         let what = match (self.service.stage, &group.ready) {
             (Stage::Stopped | Stage::Finished, _) => return None,
             (Stage::Waiting(group, what), _) => self.describe_wait(group, what),
-            (Stage::Running(_), _) if let Some(why) = &self.probes.failure => {
+            (Stage::Running(_), _) if let Some(why) = &self.service.probes.failure => {
                 format!("its health check to pass, but {why}")
             }
             (Stage::Running(_), _) if incarnation.is_ready => return None,
@@ -192,13 +186,14 @@ impl ProgramNode {
             (Stage::Running(_), Some(ready)) => format!("a log line that matches `{ready}`"),
             (Stage::Running(_), None) => format!("`{}` to listen on a port", self.launch().command.name),
             (Stage::Before(Action::Boot), _)
-                if let (Some((what, _)), Some(_)) = (&self.last_exit, group.restart) =>
+                if let (Some((what, _)), Some(_)) = (&self.service.last_exit, group.restart) =>
             {
                 format!("its next start, after {what}")
             }
             (
                 Stage::Killed
                 | Stage::Dying
+                | Stage::Held
                 | Stage::Stopping(_)
                 | Stage::Rebooting
                 | Stage::Before(Action::Boot),
@@ -230,56 +225,18 @@ impl ProgramNode {
         self.handle(events, cx);
     }
 
-    fn proceed(&mut self, action: Action, cx: &mut Cx<'_>) {
-        if action == Action::Boot
-            && !cx.behaviours().kill_aborts_syncs
-            && self.host.machine().is_some_and(awaits_syncs)
-        {
-            self.service.stage = Stage::Dying;
-            return self.step(cx, |_| ());
+    /// A fault has reached the host, so a later exit is no failed start.
+    fn note_fault(&mut self, cx: &mut Cx<'_>) {
+        if std::mem::take(&mut self.service.is_first_start) && self.service.incarnation.is_ready {
+            self.host.note_healthy_start(&self.member, cx);
         }
-        if matches!(action, Action::Boot | Action::Launch) && self.begin_reboot(cx) {
-            return;
-        }
-        if let Some(stage) = (action == Action::Boot).then(|| self.held_stage(cx)).flatten() {
-            self.service.stage = stage;
-            return self.step(cx, |_| ());
-        }
-        let (group, service) = (&self.member.settings.groups[self.group], &mut self.service);
-        if action == Action::Boot {
-            service.incarnation = Incarnation::new(cx.elapsed(), group);
-            self.host.take_evidence();
-        }
-        let launch = &group.versions[self.version].launch;
-        let events = self.host.step(&self.member, launch, cx, |input| {
-            service.stage = service.act(action, launch, input)?;
-            Ok(())
-        });
-        if let (Stage::Running(_), Some(port)) = (service.stage, &mut self.port) {
-            port.begin(&self.member, cx);
-        }
-        if let Stage::Running(_) = service.stage {
-            self.operator.finish_restarts(cx);
-        }
-        if let Stage::Before(_) = service.stage {
-            cx.set_timer(Timer::Proceed, group.restart_after);
-        }
-        if let Stage::Running(_) = service.stage {
-            self.note_start(cx);
-        }
-        self.handle(events, cx);
-    }
-
-    fn schedule(&mut self, action: Action, after: Duration, cx: &mut Cx<'_>) {
-        self.service.stage = Stage::Before(action);
-        cx.set_timer(Timer::Proceed, after);
     }
 
     fn become_ready(&mut self, cx: &mut Cx<'_>) {
         if !std::mem::replace(&mut self.service.incarnation.is_ready, true) {
             self.service.incarnation.ports = self.host.listening_ports();
-            self.is_first_start &= !self.has_ready_pattern();
-            if !self.is_first_start {
+            self.service.is_first_start &= !self.has_ready_pattern();
+            if !self.service.is_first_start {
                 self.host.note_healthy_start(&self.member, cx);
             }
             cx.emit(Event::Ready);
@@ -300,10 +257,11 @@ impl<S: HostSystem> Node<S> for ProgramNode {
     fn on_start(&mut self, cx: &mut Context<'_, S>) {
         self.host.recall_earlier_starts(&self.member, cx);
         self.join(cx);
-        (self.service.exits, self.service.restarts) = ((0, 0), 0);
-        self.is_first_start = cx.elapsed() == Time::ZERO && !cx.behaviours().retries_failed_start;
+        (self.service.exits, self.service.restarts, self.service.backoff) = Default::default();
+        self.service.is_first_start = cx.elapsed() == Time::ZERO && !cx.behaviours().retries_failed_start;
         self.proceed(Action::Boot, cx);
         self.plan_changes(cx);
+        self.follow_orders(cx);
     }
 
     fn on_message(&mut self, from: Address, message: Message, cx: &mut Context<'_, S>) {
@@ -311,7 +269,7 @@ impl<S: HostSystem> Node<S> for ProgramNode {
             _ if self.is_over(cx) => {}
             Message::Packet(packet) => {
                 self.service.incarnation.has_received = true;
-                if self.service.incarnation.is_ready && std::mem::take(&mut self.is_first_start) {
+                if self.service.incarnation.is_ready && std::mem::take(&mut self.service.is_first_start) {
                     self.host.note_healthy_start(&self.member, cx);
                 }
                 self.step(cx, |input| input.machine.receive(ip_of(from), packet, input.host));
@@ -321,6 +279,7 @@ impl<S: HostSystem> Node<S> for ProgramNode {
             Message::Waiting if !self.waiting.contains(&from) => self.waiting.push(from),
             Message::Waiting | Message::Ready => {}
         }
+        self.follow_orders(cx);
     }
 
     fn on_timer(&mut self, timer: Timer, cx: &mut Context<'_, S>) {
@@ -329,14 +288,15 @@ impl<S: HostSystem> Node<S> for ProgramNode {
             (Timer::Health, _) => self.on_health_timer(cx),
             (Timer::Silent, Stage::Running(_)) => self.on_silence(cx),
             (Timer::Proceed, Stage::Before(action)) => self.proceed(action, cx),
-            (Timer::Proceed, Stage::Stopping(_)) => self.stopped(cx),
+            (Timer::Proceed, Stage::Stopping(_)) => self.end_grace_period(cx),
             (Timer::Input | Timer::Resend, _) => self.on_port_timer(timer, cx),
             (Timer::Change, _) => self.begin_changes(cx),
-            (Timer::Clean, Stage::Before(_) | Stage::Stopped | Stage::Finished) => {
+            (Timer::Clean, Stage::Before(_) | Stage::Held | Stage::Stopped | Stage::Finished) => {
                 self.step(cx, |input| input.machine.kill(None, input.host));
             }
             _ => self.step(cx, |_| ()),
         }
+        self.follow_orders(cx);
     }
 
     fn on_synced(&mut self, sync: SyncId, result: Result<(), DiskError>, cx: &mut Context<'_, S>) {
@@ -353,21 +313,21 @@ impl<S: HostSystem> Node<S> for ProgramNode {
             }
             Err(_) => self.schedule(Action::Boot, self.group().restart_after, cx),
         }
+        self.follow_orders(cx);
     }
 
     fn on_host_event(&mut self, event: HostEvent, cx: &mut Context<'_, S>) {
         if event == HostEvent::Woken {
-            return if !self.is_over(cx) {
+            if !self.is_over(cx) {
+                self.shorten_delay(cx);
                 self.on_woken(cx);
-            };
+            }
+            return self.follow_orders(cx);
         }
-        if std::mem::take(&mut self.is_first_start) && self.service.incarnation.is_ready {
-            self.host.note_healthy_start(&self.member, cx);
-        }
+        self.note_fault(cx);
         if event == HostEvent::Killed {
-            self.end_helpers("a fault has killed it", cx);
-            (self.service.stage, self.service.incarnation) =
-                (Stage::Killed, Incarnation::new(cx.elapsed(), self.group()));
+            self.end("a fault has killed it", cx);
+            self.service.stage = Stage::Killed;
         }
         let aborts_syncs = cx.behaviours().kill_aborts_syncs;
         self.step(cx, |input| match event {

@@ -4,7 +4,7 @@ pub(crate) mod changes;
 mod checker;
 pub(crate) mod client;
 pub(crate) mod command_line;
-mod container;
+pub(crate) mod container;
 pub(crate) mod given_files;
 pub(crate) mod group;
 pub(crate) mod http;

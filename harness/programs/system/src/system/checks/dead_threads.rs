@@ -8,9 +8,9 @@ use stormglass_core::id::NodeId;
 use stormglass_core::time::{Duration, Time};
 use stormglass_explore::report::WARNED;
 
-use super::excused_exits::without_numbers;
 use crate::system::host::event::Event;
 use crate::system::output::text::excerpt;
+use crate::system::output::text::without_numbers;
 
 /// If the program exits within this time, the report of that exit tells the story.
 const BEFORE_EXIT: Duration = Duration::from_secs(1);

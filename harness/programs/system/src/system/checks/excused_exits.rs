@@ -9,7 +9,7 @@ use stormglass_explore::report::WARNED;
 
 use crate::system::host::event::Event;
 use crate::system::host::exits::Excuse;
-use crate::system::output::text::excerpt;
+use crate::system::output::text::{excerpt, without_numbers};
 use crate::system::output::uncaught;
 
 /// The message of an exception is searched in this many lines.
@@ -58,14 +58,4 @@ impl ExcusedExits {
                 .for_each(|last| Coverage::new(WARNED, 0, 1).add_to(&format!("{kind}; {last}"), figures));
         }
     }
-}
-
-/// Replaces times and ids, so that a sweep has few different lines. Small numbers, such as those of errors, stay.
-pub(super) fn without_numbers(line: &str) -> String {
-    let varies = |word: &str| word.bytes().filter(u8::is_ascii_digit).count() > 3;
-    let words = line.split_inclusive([' ', '\t', '"']).map(|word| match varies(word) {
-        true => format!("#{}", word.trim_start_matches(|it| !matches!(it, ' ' | '\t' | '"'))),
-        false => word.to_owned(),
-    });
-    words.collect()
 }

@@ -11,6 +11,7 @@ use stormglass_core::time::{Duration, Time};
 use super::system::CheckedSystem;
 use crate::system::host::event::Event;
 use crate::system::host::exits::{Excuse, ExitFacts, LastDiskError, Meaning};
+use crate::system::settings::container::TIME_TO_STOP;
 
 /// A program may react to an error of its disk for this long.
 const REACTION: Duration = Duration::from_secs(5);
@@ -64,6 +65,9 @@ impl Excuses {
         let facts = ExitFacts {
             is_disk_damaged: world.is_damaged(node),
             disk_error: if is_old { Some(LastDiskError::Old) } else { facts.disk_error },
+            shortage: facts
+                .shortage
+                .filter(|&(_, since)| at <= end_of_reaction(&faults, node, since, TIME_TO_STOP)),
             is_undisturbed: self.is_set_up
                 && !self.has_changes
                 && faults.is_empty()

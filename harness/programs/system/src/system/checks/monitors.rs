@@ -37,7 +37,7 @@ use super::script::ScriptEnds;
 use super::services::Services;
 use super::system::CheckedSystem;
 use super::warnings::Warnings;
-use super::{assertions, closures};
+use super::{assertions, closures, stops};
 use crate::system::host::event::Event;
 use crate::system::nodes::port;
 use crate::system::settings::group::Group;
@@ -53,7 +53,7 @@ pub(super) const COMMANDS_SUCCEED: &str = "commands-succeed";
 const READABLE_ANSWERS: &str = "readable-answers";
 /// The checks that judge each event alone.
 pub(crate) const CONTINUING: &[&str] =
-    &[KEEPS_RUNNING, NO_FORBIDDEN_LINES, READABLE_ANSWERS, COMMANDS_SUCCEED, assertions::CHECK];
+    &[KEEPS_RUNNING, NO_FORBIDDEN_LINES, READABLE_ANSWERS, COMMANDS_SUCCEED, assertions::CHECK, stops::CHECK];
 
 /// The monitors that have something to judge with these settings; all of them without settings.
 pub(crate) fn of<S: CheckedSystem>(settings: &Arc<SystemSettings>) -> Vec<Box<dyn Monitor<S>>> {
@@ -76,6 +76,9 @@ pub(crate) fn of<S: CheckedSystem>(settings: &Arc<SystemSettings>) -> Vec<Box<dy
     }
     if is_listed || settings.groups.iter().any(Group::is_like_container) {
         monitors.push(Box::new(BecomesReady::of_failures()));
+    }
+    if is_listed || settings.groups.iter().any(|group| group.launch().container.image.is_some()) {
+        monitors.push(Box::new(stops::StopsGracefully::default()));
     }
     if is_listed || !settings.changes.is_empty() {
         monitors.push(Box::new(ChangesHappen::new(settings)));
@@ -131,6 +134,7 @@ impl<S: CheckedSystem> Monitor<S> for KeepsRunning {
                 KEEPS_RUNNING,
                 at,
                 match facts.restart.is_some() && !facts.has_restarts_left {
+                    _ if facts.is_out_of_memory => format!("on {node}, {what}"),
                     true => format!("on {node}, {what}, and stays down because it has no restarts left"),
                     false => format!("on {node}, {what}, and no fault explains it"),
                 },

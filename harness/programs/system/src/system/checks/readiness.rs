@@ -14,6 +14,7 @@ use super::system::CheckedSystem;
 use crate::system::host::event::{Event, Progress};
 use crate::system::host::exits::{Excuse, Meaning};
 use crate::system::nodes::ProgramNode;
+use crate::system::settings::container::TIME_TO_STOP;
 use crate::system::settings::system::SystemSettings;
 
 /// A node that has had less time since the last fault or its own exit may still be starting.
@@ -30,8 +31,10 @@ pub(crate) struct BecomesReady {
     /// The nodes that have been ready, each with its first exit or restart since it last became so.
     ready: BTreeMap<NodeId, Option<Time>>,
     judged: u64,
-    /// The exits of each node that `restart` has allowed.
-    restarts: BTreeMap<NodeId, Vec<Time>>,
+    /// The exits of each node that `restart` has allowed, each with the time by which its start was postponed.
+    restarts: BTreeMap<NodeId, Vec<(Time, Duration)>>,
+    /// The optional nodes that could not start.
+    given_up: Vec<NodeId>,
     /// Whether clients wait for every node.
     has_clients: bool,
     /// For each node that only a port shows to be ready, whether it has listened or need not.
@@ -80,11 +83,13 @@ impl<S: CheckedSystem> Monitor<S> for BecomesReady {
         if let Event::Exited { facts, .. } = event
             && facts.meaning() == Meaning::Excused(Excuse::RestartPolicy)
         {
-            self.restarts.entry(node).or_default().push(at);
+            self.restarts.entry(node).or_default().push((at, facts.postponed));
         }
         let is_unready = || world.node(node).is_some_and(|node| node.awaits().is_some());
         match (event, self.ready.get_mut(&node)) {
             (Event::Ready, _) => _ = self.ready.insert(node, None),
+            (Event::Down(_), Some(since)) => *since = Some(at),
+            (Event::GivenUp, _) => self.given_up.push(node),
             (Event::Exited { .. } | Event::Change(_, Progress::Began(_)), Some(since)) if is_unready() => {
                 since.get_or_insert(at);
             }
@@ -108,7 +113,7 @@ impl<S: CheckedSystem> Monitor<S> for BecomesReady {
             let Some(node) = world.node(id) else { continue };
             self.judged += u64::from(self.ready.contains_key(&id) || node.must_become_ready());
             let exits =
-                Vec::from_iter(self.restarts.get(&id).into_iter().flatten().filter(|&&exit| exit > calm));
+                Vec::from_iter(self.restarts.get(&id).into_iter().flatten().filter(|(exit, _)| *exit > calm));
             let name = if node.is_like_container() {
                 format!("{id} ({})", node.group_name())
             } else {
@@ -116,11 +121,15 @@ impl<S: CheckedSystem> Monitor<S> for BecomesReady {
             };
             let mut has_failed = false;
             let why = match (node.awaits(), self.ready.get(&id)) {
-                _ if let [.., &before, &last] = exits[..]
-                    && at.since(last) <= last.since(before) * 2 =>
+                _ if let [.., &(before, _), &(last, postponed)] = exits[..]
+                    && at.since(last) <= last.since(before).saturating_sub(postponed) * 2 =>
                 {
                     has_failed = exits.len() > 2;
                     format!("{name} keeps exiting: {} times after the last fault", exits.len())
+                }
+                (_, None) if self.given_up.contains(&id) => continue,
+                (Some(_), _) if node.is_stopping() && node.launch().container.stop_grace > TIME_TO_STOP => {
+                    format!("{name} is still in its grace period at the end; lengthen `phases.settle`")
                 }
                 (None, _) if node.last_probe().is_some_and(|probe| probe < calm) => {
                     format!("{name} has had no health check after the last fault; lengthen `phases.settle`")
@@ -136,8 +145,10 @@ impl<S: CheckedSystem> Monitor<S> for BecomesReady {
                     if at < since + TIME_TO_START {
                         continue;
                     }
-                    has_failed =
-                        at >= since + TIME_TO_RECOVER && !node.counts_as_ready() && !node.waits_for_others();
+                    has_failed = at >= since + TIME_TO_RECOVER
+                        && !node.is_stopping()
+                        && !node.counts_as_ready()
+                        && !node.waits_for_others();
                     format!(
                         "{name} is not ready again {} after {cause}: it waits for {}; if it is only slow, lengthen `phases.settle`",
                         at.since(since).rough(),

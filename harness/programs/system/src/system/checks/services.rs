@@ -34,6 +34,7 @@ pub(super) struct Services {
     excuses: Excuses,
     exits: ExcusedExits,
     threads: DeadThreads,
+    /// The jobs that have done their work, and the optional nodes of whose failure the report warns.
     finished: BTreeSet<NodeId>,
     /// How often each node has become ready.
     starts: BTreeMap<NodeId, u32>,
@@ -68,7 +69,7 @@ impl Services {
             _ => None,
         };
         let excuse = self.excuses.excuse((at, node, event), exit, world);
-        if matches!(event, Event::Finished) || excuse == Some(Excuse::RepeatedJob) {
+        if matches!(event, Event::Finished | Event::GivenUp) || excuse == Some(Excuse::RepeatedJob) {
             self.finished.insert(node);
         }
         if matches!(event, Event::Ready) {

@@ -18,10 +18,12 @@ use stormglass_kernel::MonitoredRun;
 use stormglass_linux::internal::EndlessTurns;
 use stormglass_plan::count::Count;
 use stormglass_plan::engine::Tracing;
+use stormglass_plan::kind::OpenKind;
 use stormglass_plan::plan::Plan;
 use stormglass_plan::problem::Problem;
 use stormglass_plan::scenario::{Members, OpenScenario, Phases, Scenario};
 use stormglass_plan::workload::Workload;
+use stormglass_subject::internal::boot_progress;
 use toml::{Table, Value};
 
 use super::commands::find;
@@ -30,6 +32,7 @@ use super::programs::Programs;
 use crate::system::checks::monitors;
 use crate::system::host::cluster_state::ClusterState;
 use crate::system::nodes::ProgramNode;
+use crate::system::settings::group::Group;
 use crate::system::workloads::commands;
 use crate::system::workloads::kind::{WORKLOAD, WorkloadKind};
 
@@ -41,6 +44,8 @@ const PATIENCE: Duration = Duration::from_secs(90);
 /// The closures of a test have this long to take a role.
 const ELECTION: Duration = Duration::from_secs(10);
 const LONGEST: Duration = Duration::from_secs(3_600);
+/// The settle phase grows by at most this much for a grace period.
+const LONGEST_STOP: Duration = Duration::from_secs(120);
 /// The default of the last phase with test commands. Only the time that they use is simulated.
 const FOR_LAST_COMMAND: Duration = Duration::from_secs(300);
 const CLIENTS_FOR_COMMANDS: u32 = 5;
@@ -113,12 +118,27 @@ fn fit_phases(programs: &Programs, start: Duration, scenario: &mut OpenScenario)
     let checks = programs.settings.groups.iter().filter_map(|group| group.launch().health.as_ref());
     if scenario.phases.settle == Phases::default().settle {
         scenario.phases.settle =
-            checks.map(|check| check.interval * 2 + SECOND).fold(warm_up.max(SECOND * 10), Duration::max);
+            checks.map(|check| check.interval * 2 + SECOND).fold(warm_up.max(SECOND * 10), Duration::max)
+                + time_to_stop(programs, scenario);
     }
     scenario.phases.warm_up = warm_up;
     if let Some(Value::Table(client)) = scenario.params.get_mut("client") {
         client.entry("wait").or_insert(warm_up.max(SECOND * 5).to_string().into());
     }
+}
+
+/// How long a stop that a storm begins in its last moment can take, with the restarts that follow it.
+fn time_to_stop(programs: &Programs, scenario: &OpenScenario) -> Duration {
+    let stops = |kind: &OpenKind| {
+        matches!(kind, OpenKind::GracefulRestart | OpenKind::Replace | OpenKind::NewAddress)
+    };
+    if !scenario.nemesis.iter().flat_map(|it| it.faults.iter().flatten()).any(stops) {
+        return Duration::ZERO;
+    }
+    let groups = &programs.settings.groups;
+    let grace = |group: &Group| group.launch().container.stop_grace.min(LONGEST_STOP);
+    let following = groups.iter().filter(|it| !it.restarts_with.is_empty()).map(grace).max();
+    groups.iter().map(grace).max().unwrap_or_default() + following.unwrap_or_default()
 }
 
 fn set(params: &mut Table, key: &str, value: Value) {
@@ -210,6 +230,7 @@ fn measure(scenario: &OpenScenario) -> Result<Start, Problem> {
 }
 
 fn boot(programs: &Programs, plan: Plan) -> Result<Start, Problem> {
+    programs.settings.groups.iter().try_for_each(check_first_probe)?;
     let checks = programs.settings.groups.iter().filter_map(|group| group.launch().health.as_ref());
     let patience = PATIENCE
         + checks
@@ -219,9 +240,13 @@ fn boot(programs: &Programs, plan: Plan) -> Result<Start, Problem> {
     let (plan, has_commands) =
         (Arc::new(plan), programs.settings.promises.workload == WorkloadKind::Commands);
     let mut run = MonitoredRun::new(programs, &plan, Tracing::Off);
+    let mut observer = boot_progress::observer();
     let (mut now, mut last, mut progress) = (Time::ZERO, Time::ZERO, 0);
     while now.since(last) < patience && now < Time::ZERO + LONGEST {
         now += SECOND / 4;
+        if let Some(observer) = &mut observer {
+            observer(&describe_wait(&mut run, &plan, now));
+        }
         run.advance_to(now);
         match run.verdicts().first() {
             Some(Verdict::Unknown(limit)) if limit.check == monitors::LIMITS => {
@@ -283,6 +308,31 @@ fn boot(programs: &Programs, plan: Plan) -> Result<Start, Problem> {
         }
     };
     Err(problem.help("if it is only slow, set `phases.warm-up` in a scenario"))
+}
+
+/// A health check whose first result comes after the longest boot could never make its node ready.
+fn check_first_probe(group: &Group) -> Result<(), Problem> {
+    let Some(check) = &group.launch().health else { return Ok(()) };
+    let first = if check.start_period.is_zero() { check.interval } else { check.start_interval };
+    if first < LONGEST {
+        return Ok(());
+    }
+    let message =
+        format!("the first health check of `{}` would run only after its interval of {first}", group.name);
+    Err(Problem::new(format!("params.program.{}.health.interval", group.name), message)
+        .help("shorten the interval for the test, for example in compose.override.yaml"))
+}
+
+/// What a boot waits for, in one line.
+fn describe_wait(run: &mut MonitoredRun<Programs>, plan: &Plan, now: Time) -> String {
+    let waits = plan.cluster.nodes().iter().filter_map(|&id| {
+        let node = run.world_mut().node_mut(id)?;
+        Some((node.waits_for_others(), node.group_name(), node.awaits()?.what))
+    });
+    match waits.min_by_key(|(is_blocked, ..)| *is_blocked) {
+        Some((_, group, what)) => format!("the first start, at {now}: `{group}` waits for {what}"),
+        None => format!("the first start, at {now}: all services have started, and must keep running"),
+    }
 }
 
 /// The group of a node that is not ready, and why.

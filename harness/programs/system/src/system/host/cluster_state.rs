@@ -48,6 +48,9 @@ pub(crate) struct Reached {
     /// Whether it had a port or had passed a health check when it first became ready.
     pub(crate) has_served: bool,
     pub(crate) has_finished: bool,
+    /// Whether it has exited before it had started, and whether the groups for which it is optional no longer wait for it.
+    pub(crate) has_exited_early: bool,
+    pub(crate) is_given_up: bool,
     /// How many of the commands in `once-ready` it has run.
     pub(crate) steps: usize,
 }
@@ -123,6 +126,7 @@ impl ClusterState {
     fn has(&self, node: NodeId, what: Dependency) -> bool {
         let reached = self.reached(node);
         match what {
+            _ if reached.is_given_up => true,
             Dependency::Started => reached.has_started,
             Dependency::Ready => reached.was_ready || reached.has_finished,
             Dependency::Healthy => reached.was_ready,

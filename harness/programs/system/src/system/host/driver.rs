@@ -43,6 +43,9 @@ pub(crate) enum ProcessEvent {
     Crashed(String, Exit),
     Listening,
     DiskFailed,
+    /// The process with this name is killed next, because its container has exceeded its limit of memory.
+    OutOfMemory(String),
+    NoDescriptor,
     Synced(bool),
     /// A program waits for the answer to the question with this number.
     Asked(u64, Vec<String>),
@@ -105,7 +108,7 @@ pub(crate) struct Input<'i, 'h> {
     pub(crate) host: &'i mut Host<'h>,
     member: &'i Member,
     launch: &'i Launch,
-    behaviours: Behaviours,
+    pub(crate) behaviours: Behaviours,
 }
 
 impl Input<'_, '_> {
@@ -376,6 +379,12 @@ impl HostDriver {
             Notice::Withdrawn(number) => out.push(ProcessEvent::Withdrawn(number)),
             Notice::Listening(_) => out.push(ProcessEvent::Listening),
             Notice::DiskFailed => out.push(ProcessEvent::DiskFailed),
+            Notice::OutOfMemory(name) => out.push(ProcessEvent::OutOfMemory(name)),
+            Notice::NoDescriptor => out.push(ProcessEvent::NoDescriptor),
+            Notice::UnknownMemory(program) => cx.emit(Event::Warning(format!(
+                "the limit of memory is not judged: {} may exceed it, but keeps pages that it has freed with `MADV_FREE`",
+                printable(program.as_bytes())
+            ))),
             Notice::Synced(is_durable) => out.push(ProcessEvent::Synced(is_durable)),
             Notice::Refused(call) => cx.emit(Event::Refused(call)),
             Notice::UnknownName(name) => cx.emit(Event::UnknownName(name)),

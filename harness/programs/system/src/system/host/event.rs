@@ -4,6 +4,7 @@ use std::fmt;
 
 use serde::{Deserialize, Serialize, Serializer};
 use stormglass_core::internal::event::Details;
+use stormglass_core::time::Duration;
 use stormglass_core::trace::PREEMPTED;
 use stormglass_linux::net::Packet;
 
@@ -147,6 +148,20 @@ pub(crate) enum Event {
     },
     /// Such a closure, or a task or thread of it, has panicked.
     Panicked(Failure),
+    /// The platform acts on the program, as the text says.
+    Platform(String),
+    /// The program has ended because the platform has stopped it, and starts again later.
+    Down(String),
+    /// While its container stopped, the connection of a request was closed without an answer.
+    Dropped {
+        request: String,
+        /// How long ago the program has read it.
+        age: Duration,
+        /// Whether the container usually answers such a request quickly.
+        is_usual: bool,
+    },
+    /// A job or server that others need not have cannot start.
+    GivenUp,
 }
 
 /// Code of the user has failed.
@@ -186,6 +201,7 @@ fn explanation<S: Serializer>(facts: &ExitFacts, serializer: S) -> Result<S::Ok,
         Meaning::Excused(Excuse::DiskError | Excuse::DamagedDisk) => (1, "DiskError"),
         Meaning::Excused(Excuse::MayExit | Excuse::RepeatedJob) => (2, "Setting"),
         Meaning::Excused(Excuse::RestartPolicy) => (3, "Policy"),
+        Meaning::Excused(Excuse::OomKill | Excuse::NoDescriptors) => (4, "Platform"),
     };
     serializer.serialize_unit_variant("Explanation", index, name)
 }
@@ -262,7 +278,11 @@ impl fmt::Debug for Event {
             Event::SetUp => f.write_str("the set-up has ended"),
             Event::Runs(command) => write!(f, "runs {command}"),
             Event::Preempted(text) => write!(f, "{PREEMPTED}{text}"),
-            Event::Warning(text) => f.write_str(text),
+            Event::Warning(text) | Event::Platform(text) | Event::Down(text) => f.write_str(text),
+            Event::Dropped { request, .. } => write!(f, "drops the request `{request}`"),
+            Event::GivenUp => {
+                f.write_str("has failed to start, and the services for which it is optional go on without it")
+            }
             Event::Error(error) => write!(f, "cannot continue: {error}"),
             Event::Emitted { text, .. } => f.write_str(text),
             Event::Panicked(Failure { message, .. }) => write!(f, "panics: {message}"),

@@ -3,7 +3,7 @@
 //! A host collects the facts, and acts on their meaning. It does not know the faults of its disk, so a monitor adds those and asks again for the verdict.
 //! `docs/reference/exits.md` has the rules.
 
-use stormglass_core::time::Time;
+use stormglass_core::time::{Duration, Time};
 use stormglass_files::programs::Restart;
 use stormglass_linux::Exit;
 
@@ -34,6 +34,12 @@ pub(crate) struct ExitFacts {
     pub(crate) disk_error_at: Option<Time>,
     pub(crate) disk_error: Option<LastDiskError>,
     pub(crate) is_disk_damaged: bool,
+    /// What a fault has last taken from the program, and when. A monitor removes it if that was long ago.
+    pub(crate) shortage: Option<(Excuse, Time)>,
+    /// Whether its processes have exceeded their own limit of memory.
+    pub(crate) is_out_of_memory: bool,
+    /// By how much the growing delay of restarts has postponed its start.
+    pub(crate) postponed: Duration,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -72,6 +78,8 @@ pub(crate) enum Excuse {
     RepeatedJob,
     /// `restart` brings back a program that has not crashed.
     RestartPolicy,
+    OomKill,
+    NoDescriptors,
 }
 
 impl Excuse {
@@ -82,6 +90,8 @@ impl Excuse {
             Excuse::DiskError => "it follows an error of its disk",
             Excuse::RepeatedJob => "`restart` repeats the job",
             Excuse::RestartPolicy => "`restart` allows it",
+            Excuse::OomKill => "it follows an OOM kill",
+            Excuse::NoDescriptors => "its descriptors were exhausted",
         }
     }
 }
@@ -112,9 +122,11 @@ impl ExitFacts {
         let disk_error = self.disk_error.filter(|_| !is_bug);
         match (self.restart, disk_error) {
             (Some(Restart::No | Restart::OnFailure), _) if is_done => Meaning::Finished,
+            _ if self.is_out_of_memory => Meaning::Unexplained,
             _ if self.is_disk_damaged => Meaning::Excused(Excuse::DamagedDisk),
             _ if self.is_allowed || is_announced => Meaning::Excused(Excuse::MayExit),
             (_, Some(LastDiskError::Recent)) => Meaning::Excused(Excuse::DiskError),
+            _ if let Some((excuse, _)) = self.shortage.filter(|_| !is_bug) => Meaning::Excused(excuse),
             (Some(Restart::Always), _) if is_done => Meaning::Excused(Excuse::RepeatedJob),
             (Some(Restart::Always), _) if may_restart => Meaning::Excused(Excuse::RestartPolicy),
             (Some(Restart::OnFailure), _) if may_restart && !is_success => {
@@ -170,6 +182,9 @@ mod tests {
             (ExitFacts { uncaught: bug, ..announced(Announced::InLastLines) }, Unexplained),
             (ExitFacts { uncaught: bug, ..announced(Announced::InReport) }, Excused(MayExit)),
             (ExitFacts { exit: segv, ..announced(Announced::InReport) }, Unexplained),
+            (ExitFacts { shortage: Some((OomKill, Time::ZERO)), ..never }, Excused(OomKill)),
+            (ExitFacts { shortage: Some((NoDescriptors, Time::ZERO)), exit: segv, ..always }, Unexplained),
+            (ExitFacts { is_out_of_memory: true, ..always }, Unexplained),
             (on_failure, Excused(RestartPolicy)),
             (ExitFacts { exit: success, ..on_failure }, Unexplained),
             (ExitFacts { exit: success, ..always }, Excused(RestartPolicy)),

@@ -6,16 +6,17 @@ use stormglass_linux::Exit;
 
 use super::ProgramNode;
 use super::incarnation::Incarnation;
+use super::restarts::{DELAY_WHEN_CALM, STABLE};
 use super::service::{Action, Stage};
 use crate::system::host::cluster_state::ClusterState;
 use crate::system::host::context::Cx;
 use crate::system::host::event::{Event, Timer};
 use crate::system::host::exits::{Excuse, ExitFacts, Meaning};
+use crate::system::output::evidence::Evidence;
+use crate::system::output::text::{printable, without_numbers};
 
 /// After this many exits in a row that nothing explains, the program is not started again.
 const EXITS_MAX: u32 = 3;
-/// An exit after this long begins a new row.
-const STABLE: Duration = Duration::from_secs(10);
 /// A program that only listens may still be starting, until it gets a packet or has run for this long.
 const LISTENING: Duration = Duration::from_secs(1);
 /// The delay of a restart grows to this multiple of the setting.
@@ -26,8 +27,7 @@ impl ProgramNode {
     pub(super) fn exited(&mut self, what: String, exit: Option<Exit>, cx: &mut Cx<'_>) {
         let settings = self.member.settings.clone();
         let group = &settings.groups[self.group];
-        let incarnation =
-            std::mem::replace(&mut self.service.incarnation, Incarnation::new(cx.elapsed(), group));
+        let incarnation = self.end("its container has exited", cx);
         let age = cx.elapsed().since(incarnation.began);
         let (all, unexplained) = if age < STABLE { self.service.exits } else { (0, 0) };
         let is_awaited = self.dependent(|what| what == Dependency::Finished).is_some();
@@ -36,7 +36,6 @@ impl ProgramNode {
         let has_worked = is_job
             && !matches!(exit, None | Some(Exit::Status(126 | 127)))
             && (is_awaited || incarnation.has_received || age >= LISTENING);
-        self.end_helpers("its container has exited", cx);
         // A program that never says that it is ready has started when it has run for a while.
         let is_starting = group.ready.is_some()
             || self.launch().health.is_some()
@@ -45,7 +44,8 @@ impl ProgramNode {
             restart: group.restart,
             has_restarts_left: self.service.restarts < group.max_restarts,
             is_job,
-            is_first_start: self.is_first_start && is_starting && !has_worked,
+            is_first_start: self.service.is_first_start && is_starting && !has_worked,
+            postponed: self.service.backoff.postponed(),
             ..incarnation.exit_facts(exit, group, cx.elapsed())
         };
         let meaning = facts.meaning();
@@ -57,7 +57,24 @@ impl ProgramNode {
             return;
         }
         let evidence = self.host.take_evidence();
-        if meaning == Meaning::FailedStart {
+        let is_by_policy = matches!(meaning, Meaning::Excused(Excuse::RestartPolicy | Excuse::RepeatedJob));
+        let is_early =
+            self.service.is_first_start && age < STABLE && meaning == Meaning::Excused(Excuse::RestartPolicy);
+        let in_loop = (is_early && !cx.behaviours().containers_are_services)
+            .then(|| self.count_early_exit(&what, &evidence, &incarnation, cx))
+            .flatten();
+        let has_failed = meaning == Meaning::FailedStart || in_loop.is_some();
+        let what = in_loop.map_or(what.clone(), |count| format!("{what}, {count} times in a row"));
+        if self.is_optional()
+            && (has_failed || meaning == Meaning::Unexplained && is_awaited && self.service.is_first_start)
+        {
+            let last =
+                evidence.last_line().map(|line| format!(": {}", without_numbers(line))).unwrap_or_default();
+            self.service.stage = Stage::Finished;
+            cx.set_timer(Timer::Clean, Duration::ZERO);
+            return self.give_up(&format!("cannot start: {what}{last}"), cx);
+        }
+        if has_failed {
             self.service.stage = Stage::Stopped;
             let hint = if self.has_left_processes(&incarnation) {
                 "; its container ends with it, so the server must stay in the foreground"
@@ -78,16 +95,78 @@ impl ProgramNode {
         self.service.restarts += u32::from(meaning == Meaning::Excused(Excuse::RestartPolicy));
         let is_last = group.restart == Some(Restart::No) || !facts.has_restarts_left;
         self.service.exits = (all + 1, unexplained + u32::from(meaning == Meaning::Unexplained));
-        self.last_exit = Some((what.clone(), evidence.clone()));
+        self.service.last_exit = Some((what.clone(), evidence.clone()));
         cx.emit(Event::Exited { what, facts, evidence });
         if self.service.exits.1 >= if is_last { 1 } else { EXITS_MAX } {
             self.service.stage = Stage::Stopped;
             cx.emit(Event::Stopped);
         } else {
-            self.service.stage = Stage::Before(Action::Boot);
-            cx.set_timer(Timer::Proceed, group.restart_after * u64::from(all + 1).min(BACKOFF_MAX));
+            let delay = match is_by_policy && self.is_like_docker(cx) {
+                true => group.restart_after + self.back_off(age, cx),
+                false => group.restart_after * u64::from(all + 1).min(BACKOFF_MAX),
+            };
+            self.schedule(Action::Boot, delay, cx);
         }
         cx.set_timer(Timer::Clean, Duration::ZERO);
+    }
+
+    /// Its processes have exceeded their limit of memory, and the one with this name is killed.
+    pub(super) fn run_out_of_memory(&mut self, name: &str, cx: &mut Cx<'_>) {
+        let limit = self.launch().container.memory_limit.unwrap_or_default() >> 20;
+        let what = format!(
+            "`{}` is killed, because its container has filled more than its limit of {limit} MiB",
+            printable(name.as_bytes())
+        );
+        let facts = ExitFacts { is_out_of_memory: true, ..ExitFacts::default() };
+        cx.emit(Event::Exited { what, facts, evidence: self.host.evidence() });
+        // What follows is no second failure.
+        self.service.incarnation.shortage = Some((Excuse::OomKill, cx.elapsed()));
+    }
+
+    /// Docker's delay before the next start.
+    fn back_off(&mut self, age: Duration, cx: &mut Cx<'_>) -> Duration {
+        let (delay, now, platform) =
+            (self.service.backoff.next(age), cx.elapsed(), &mut cx.commons().platform);
+        if now < platform.calm_until {
+            return self.service.backoff.shorten();
+        }
+        if delay > DELAY_WHEN_CALM && !platform.awaiting_calm.contains(&self.member.address) {
+            platform.awaiting_calm.push(self.member.address);
+        }
+        delay
+    }
+
+    /// When all faults have ended, a container that waits for a late restart gets it soon.
+    pub(super) fn shorten_delay(&mut self, cx: &mut Cx<'_>) {
+        let is_late =
+            self.service.stage == Stage::Before(Action::Boot) && !self.service.backoff.postponed().is_zero();
+        if is_late && cx.elapsed() < cx.commons().platform.calm_until {
+            self.service.backoff.shorten();
+            cx.set_timer(Timer::Proceed, self.group().restart_after);
+        }
+    }
+
+    /// Counts an exit during the first start. Returns the number of equal ones, if it is a crash loop that no other node can end.
+    fn count_early_exit(
+        &mut self,
+        what: &str,
+        evidence: &Evidence,
+        ended: &Incarnation,
+        cx: &mut Cx<'_>,
+    ) -> Option<u32> {
+        ClusterState::note(&self.member, cx, |reached| reached.has_exited_early = true);
+        let state = ClusterState::of(cx);
+        let is_starting = |&node| {
+            let it = state.reached(node);
+            it.has_started && !(it.was_ready || it.has_finished || it.has_exited_early || it.is_given_up)
+        };
+        if self.member.layout.cluster.nodes().iter().any(is_starting) {
+            self.service.early_exits = Default::default();
+            return None;
+        }
+        let what = format!("{what}: {}", without_numbers(evidence.last_line().unwrap_or_default()));
+        let is_in_contact = ended.has_received || self.launch().container.has_shared_volumes();
+        self.service.early_exits.add(what, is_in_contact)
     }
 
     /// Whether its settings or what it has ever done show that its program must keep running.

@@ -51,7 +51,7 @@ impl ProgramNode {
             return self
                 .end_probe(Some(format!("`{}` takes more than {}", check.command.name, check.timeout)), cx);
         }
-        (self.probes.began, self.probes.printed) = (cx.elapsed(), String::new());
+        (self.service.probes.began, self.service.probes.printed) = (cx.elapsed(), String::new());
         cx.set_timer(Timer::Health, check.timeout);
         self.start_helper(Helper::Probe, &check.command, cx);
     }
@@ -62,25 +62,31 @@ impl ProgramNode {
 
     pub(super) fn probe_exited(&mut self, exit: Exit, cx: &mut Cx<'_>) {
         let name = self.launch().health.as_ref().map_or("", |check| &check.command.name);
-        let printed = if self.probes.printed.is_empty() {
+        let printed = if self.service.probes.printed.is_empty() {
             String::new()
         } else {
-            format!(": {}", excerpt(&self.probes.printed))
+            format!(": {}", excerpt(&self.service.probes.printed))
         };
         self.end_probe((exit != Exit::Status(0)).then(|| format!("`{name}` {exit}{printed}")), cx);
     }
 
     fn end_probe(&mut self, failure: Option<String>, cx: &mut Cx<'_>) {
-        (self.probes.judged, self.probes.failure) = (self.probes.began, failure.clone());
+        (self.service.probes.judged, self.service.probes.failure) =
+            (self.service.probes.began, failure.clone());
         match failure {
             None => {
-                (self.probes.failures, self.service.incarnation.was_healthy) = (0, true);
+                (self.service.probes.failures, self.service.incarnation.was_healthy) = (0, true);
                 self.become_ready(cx);
             }
             Some(_) if self.is_in_start_period(cx) => {}
             Some(why) => {
-                self.probes.failures += 1;
-                if self.launch().health.as_ref().is_some_and(|check| self.probes.failures == check.retries) {
+                self.service.probes.failures += 1;
+                if self
+                    .launch()
+                    .health
+                    .as_ref()
+                    .is_some_and(|check| self.service.probes.failures == check.retries)
+                {
                     self.service.incarnation.is_ready = false;
                     cx.emit(Event::Unhealthy(why.clone()));
                     self.fail_dependents(&why, cx);

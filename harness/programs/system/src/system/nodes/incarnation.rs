@@ -9,13 +9,11 @@ use stormglass_linux::net::Errno;
 
 use crate::system::host::context::Cx;
 use crate::system::host::event::Event;
-use crate::system::host::exits::{Announced, ExitFacts, LastDiskError};
+use crate::system::host::exits::{Announced, Excuse, ExitFacts, LastDiskError};
 use crate::system::host::triggers::RecentLines;
 use crate::system::output::uncaught;
+use crate::system::settings::container::TIME_TO_STOP;
 use crate::system::settings::group::Group;
-
-/// A program may take this long to stop. After `SIGTERM`, it is then killed.
-pub(super) const TIME_TO_STOP: Duration = Duration::from_secs(10);
 
 const REPORT_EVERY: Duration = Duration::from_millis(500);
 
@@ -50,6 +48,10 @@ pub(crate) struct Incarnation {
     /// Whether the first process has ended successfully, and has left others in the background.
     pub(crate) is_detached: bool,
     pub(crate) lines: RecentLines,
+    /// What a fault has last taken from it, and when.
+    pub(crate) shortage: Option<(Excuse, Time)>,
+    /// Whether its processes get no descriptors now.
+    pub(crate) lacks_descriptors: bool,
 }
 
 impl Incarnation {
@@ -70,6 +72,8 @@ impl Incarnation {
             has_announced_exit: false,
             is_detached: false,
             lines: RecentLines::new(),
+            shortage: None,
+            lacks_descriptors: false,
         }
     }
 
@@ -130,6 +134,7 @@ impl Incarnation {
         ExitFacts {
             is_allowed: exit.is_some_and(|exit| launch.allows(exit)),
             announced,
+            shortage: self.shortage,
             disk_error_at: self.disk_failed.filter(|_| !still_reacts),
             ..self.disk_facts(exit, now)
         }

@@ -1,14 +1,11 @@
 //! Executes the changes of one node at their times.
 
-use stormglass_core::time::{Duration, Time};
+use stormglass_core::time::Time;
 use stormglass_linux::{Exit, Job};
 
 use super::ProgramNode;
-use super::incarnation::{Incarnation, TIME_TO_STOP};
 use super::schedule::{schedule, version_at};
-use super::service::{Action, Stage};
 use crate::system::host::context::Cx;
-use crate::system::host::driver::HostDriver;
 use crate::system::host::event::{Event, Progress, Timer};
 use crate::system::settings::changes::{Step, Target};
 
@@ -24,6 +21,11 @@ pub(super) struct Operator {
 }
 
 impl Operator {
+    /// The host boots again, so its commands are gone.
+    pub(super) fn forget_commands(&mut self) {
+        self.running.clear();
+    }
+
     /// The program has started.
     pub(super) fn finish_restarts(&mut self, cx: &mut Cx<'_>) {
         self.restarts.drain(..).for_each(|index| cx.emit(Event::Change(index, Progress::Done)));
@@ -89,52 +91,7 @@ impl ProgramNode {
         cx.emit(Event::Change(index, progress));
     }
 
-    fn stop(&mut self, cx: &mut Cx<'_>) {
-        self.service.restarts = 0;
-        match self.service.stage {
-            Stage::Running(job) => {
-                self.service.stage = Stage::Stopping(job);
-                cx.set_timer(Timer::Proceed, TIME_TO_STOP);
-                self.step(cx, |input| input.machine.terminate(job, input.host));
-            }
-            Stage::Stopped => {
-                self.service.exits = (0, 0);
-                self.schedule(Action::Boot, Duration::ZERO, cx);
-            }
-            _ => {}
-        }
-    }
-
-    /// The program has ended after `SIGTERM`, or has had enough time for that.
-    pub(super) fn stopped(&mut self, cx: &mut Cx<'_>) {
-        self.service.incarnation = Incarnation::new(cx.elapsed(), self.group());
-        self.end_helpers("its node restarts", cx);
-        self.schedule(Action::Boot, self.group().restart_after, cx);
-        cx.set_timer(Timer::Clean, Duration::ZERO);
-    }
-
-    /// Versions see different files, so the host reboots for another one. Returns whether it must first sync its disk.
-    pub(super) fn begin_reboot(&mut self, cx: &mut Cx<'_>) -> bool {
-        let wanted = self.wanted_version(cx);
-        if wanted == self.version || !self.host.has_booted() {
-            self.version = wanted;
-            return false;
-        }
-        self.service.stage = Stage::Rebooting;
-        self.step(cx, |input| {
-            input.machine.kill(None, input.host);
-            input.machine.sync_all(input.host);
-        });
-        true
-    }
-
-    pub(super) fn finish_reboot(&mut self, cx: &mut Cx<'_>) {
-        (self.host, self.version) = (HostDriver::default(), self.wanted_version(cx));
-        self.operator.running.clear();
-        self.schedule(Action::Boot, Duration::ZERO, cx);
-    }
-
-    fn wanted_version(&self, cx: &Cx<'_>) -> usize {
+    pub(super) fn wanted_version(&self, cx: &Cx<'_>) -> usize {
         self.group().version(version_at(cx.elapsed(), &self.member)).expect("the cluster has been checked")
     }
 }

@@ -26,7 +26,9 @@ impl ProgramNode {
                 {
                     self.send_message(&line, cx);
                 }
-                (ProcessEvent::Line(job, _, line), _) if self.is_probe(job) => self.probes.printed = line,
+                (ProcessEvent::Line(job, _, line), _) if self.is_probe(job) => {
+                    self.service.probes.printed = line
+                }
                 (ProcessEvent::Line(_, Stream::Out, line), _) if self.port.is_some() => {
                     self.read(printable(line.as_bytes()), cx);
                 }
@@ -42,6 +44,8 @@ impl ProgramNode {
                     }
                 }
                 (ProcessEvent::DiskFailed, _) => self.service.incarnation.note_disk_error(cx),
+                (ProcessEvent::NoDescriptor, _) => self.note_refused_descriptor(cx),
+                (ProcessEvent::OutOfMemory(name), _) => self.run_out_of_memory(&name, cx),
                 (ProcessEvent::Crashed(what, exit), _) => {
                     self.service.incarnation.note_crash(cx.elapsed());
                     let facts = self.service.incarnation.exit_facts(Some(exit), self.group(), cx.elapsed());
@@ -96,9 +100,11 @@ impl ProgramNode {
                     _ if exit.is_fault() => {
                         self.exited(format!("`{}` {exit}", self.launch().command.name), Some(exit), cx);
                     }
-                    _ => self.stopped(cx),
+                    _ => self.stopped(Some(exit), cx),
                 },
-                (ProcessEvent::Ended(job), Stage::Stopping(own)) if job == own => self.stopped(cx),
+                (ProcessEvent::Ended(job), Stage::Stopping(own)) if job == own => {
+                    self.stopped(Some(Exit::Status(0)), cx)
+                }
                 (ProcessEvent::Synced(_), Stage::Rebooting) => self.finish_reboot(cx),
                 (ProcessEvent::Exited(job, exit), _) => {
                     self.finish_command(job, exit, cx);

@@ -1,22 +1,40 @@
-//! The stages of a node's start, and the action that leads from each one to the next.
+//! The life of a container, or of a program without one: its state, its stages, and the actions that start it.
+//!
+//! ```text
+//!  Waiting ──▶ Before(Boot) ──▶ set-up ──▶ Running ──▶ Finished, Stopped
+//!                 ▲  ▲  ▲                  │  │  │
+//!                 │  │  └── restart policy ┘  │  └─ stop signal ─▶ Stopping ─▶ Held ─▶ Rebooting, if it is replaced
+//!                 │  └───── Killed, Dying ◀───┘                                              │
+//!                 └──────────────────────────────────────────────────────────────────────────┘
+//! ```
+//!
+//! The state has nothing of the host. `life.rs` starts and stops a container, `exits.rs` decides what follows an exit, and `platform.rs`
+//! follows the orders of faults.
 
 use std::io;
 
 use stormglass_core::disk::{SyncId, SyncTarget};
+use stormglass_core::time::Time;
 use stormglass_files::programs::Dependency;
 use stormglass_linux::Job;
+use stormglass_linux::internal::containers;
 use stormglass_linux::net::Errno;
 
+use super::health::Probes;
 use super::incarnation::Incarnation;
+use super::restarts::{Backoff, EarlyExits};
+use super::side_commands::Helper;
 use crate::system::host::driver::{Input, Storage};
 use crate::system::host::errors::not_written;
+use crate::system::output::evidence::Evidence;
+use crate::system::settings::group::Group;
 use crate::system::settings::launch::Launch;
 
 /// The metadata of a disk has this key once its set-up is durable. Programs cannot see it.
 const MARKER: &[u8] = b"setup";
 
-/// What a service manager would know.
-#[derive(Clone, Debug)]
+/// What Docker or a service manager would know.
+#[derive(Clone)]
 pub(super) struct Service {
     pub(super) stage: Stage,
     /// Whether the set-up is durable, but its marker may not be.
@@ -26,6 +44,14 @@ pub(super) struct Service {
     pub(super) exits: (u32, u32),
     /// How often `restart` has started the program since a fault or a change did.
     pub(super) restarts: u32,
+    pub(super) backoff: Backoff,
+    pub(super) early_exits: EarlyExits,
+    /// Whether the run has begun with this boot, and the program has neither started nor met a fault of its host since.
+    pub(super) is_first_start: bool,
+    pub(super) helpers: Vec<(Job, Helper)>,
+    pub(super) probes: Probes,
+    /// How its program has last exited, and what it had logged.
+    pub(super) last_exit: Option<(String, Evidence)>,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -40,9 +66,11 @@ pub(super) enum Stage {
     SyncingSetup,
     SyncingMarker(SyncId),
     Running(Job),
-    /// The program has got `SIGTERM`.
+    /// The program has got its stop signal.
     Stopping(Job),
-    /// The disk is synced before a boot in another version.
+    /// It has stopped, and starts again when a fault ends.
+    Held,
+    /// The disk is synced before a boot with another version or a new container.
     Rebooting,
     Stopped,
     /// Its first start waits for the group with this index.
@@ -60,6 +88,22 @@ pub(super) enum Action {
 }
 
 impl Service {
+    pub(super) fn new(group: &Group) -> Service {
+        Service {
+            stage: Stage::Killed,
+            needs_marker: false,
+            incarnation: Incarnation::new(Time::ZERO, group),
+            exits: (0, 0),
+            restarts: 0,
+            backoff: Backoff::default(),
+            early_exits: EarlyExits::default(),
+            is_first_start: false,
+            helpers: Vec::new(),
+            probes: Probes::default(),
+            last_exit: None,
+        }
+    }
+
     /// Takes an action, and returns the next stage. `Stage::Before` means that the disk has failed.
     pub(super) fn act(
         &mut self,
@@ -81,7 +125,12 @@ impl Service {
                     Err(error) => Err(not_written(error)),
                 }
             }
-            Action::Boot | Action::Launch => Ok(Stage::Running(input.spawn(&launch.command)?)),
+            Action::Boot | Action::Launch => {
+                if launch.container.is_like_docker(input.behaviours) {
+                    containers::begin(input.machine, launch.container.has_init, input.host);
+                }
+                Ok(Stage::Running(input.spawn(&launch.command)?))
+            }
             Action::SetUp(index) => match launch.setup.get(index) {
                 Some(command) => Ok(Stage::SettingUp(index, input.spawn(command)?)),
                 None => {

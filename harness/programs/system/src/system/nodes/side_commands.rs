@@ -76,26 +76,26 @@ impl ProgramNode {
     }
 
     pub(super) fn job_of(&self, helper: Helper) -> Option<Job> {
-        self.helpers.iter().find(|(_, own)| *own == helper).map(|&(job, _)| job)
+        self.service.helpers.iter().find(|(_, own)| *own == helper).map(|&(job, _)| job)
     }
 
     pub(super) fn start_helper(&mut self, helper: Helper, command: &CommandLine, cx: &mut Cx<'_>) {
         let launch = &self.member.settings.groups[self.group].versions[self.version].launch;
         let events = self.host.step(&self.member, launch, cx, |input| {
-            self.helpers.push((input.spawn(command)?, helper));
+            self.service.helpers.push((input.spawn(command)?, helper));
             Ok(())
         });
         self.handle(events, cx);
     }
 
     pub(super) fn kill_helper(&mut self, job: Job, cx: &mut Cx<'_>) {
-        self.helpers.retain(|&(own, _)| own != job);
+        self.service.helpers.retain(|&(own, _)| own != job);
         self.step(cx, |input| input.machine.kill(Some(job), input.host));
     }
 
     /// All processes of the host have ended, or are about to.
     pub(super) fn end_helpers(&mut self, why: &'static str, cx: &mut Cx<'_>) {
-        self.helpers.clear();
+        self.service.helpers.clear();
         let id = self.id();
         if self.member.settings.promises.workload == WorkloadKind::Commands
             && ClusterState::of(cx).starts.on(id, |_| true).is_some()
@@ -106,7 +106,9 @@ impl ProgramNode {
 
     /// Takes the exit of a job, if it is a helper.
     pub(super) fn finish_helper(&mut self, job: Job, exit: Exit, cx: &mut Cx<'_>) {
-        let Some((_, helper)) = self.helpers.extract_if(.., |(own, _)| *own == job).next() else { return };
+        let Some((_, helper)) = self.service.helpers.extract_if(.., |(own, _)| *own == job).next() else {
+            return;
+        };
         match helper {
             Helper::Probe => self.probe_exited(exit, cx),
             Helper::Step if exit == Exit::Status(0) => {

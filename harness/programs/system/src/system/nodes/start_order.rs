@@ -10,6 +10,7 @@ use super::service::{Action, Stage};
 use crate::system::host::cluster_state::ClusterState;
 use crate::system::host::context::Cx;
 use crate::system::host::event::{Event, Message, Timer};
+use crate::system::settings::group::Group;
 use crate::system::workloads::kind::WorkloadKind;
 
 /// A container that has never listened on a port is ready when it has run for this long.
@@ -22,7 +23,7 @@ impl ProgramNode {
         self.member.address.node().expect("this is a node")
     }
 
-    fn shares_state(&self) -> bool {
+    pub(super) fn shares_state(&self) -> bool {
         self.member.settings.promises.shares_state
     }
 
@@ -51,6 +52,7 @@ impl ProgramNode {
         let state = self.shares_state().then(|| ClusterState::of(cx))?;
         match state.reached(self.id()) {
             reached if reached.has_finished => Some(Stage::Finished),
+            reached if reached.is_given_up && !reached.was_ready => Some(Stage::Finished),
             reached if reached.has_started => None,
             _ => state.awaited(self.group(), &self.member).map(|(group, what)| Stage::Waiting(group, what)),
         }
@@ -64,12 +66,32 @@ impl ProgramNode {
 
     /// It has become unhealthy. Compose gives up if another service still waits for it.
     pub(super) fn fail_dependents(&mut self, why: &str, cx: &mut Cx<'_>) {
+        if self.is_optional() && !ClusterState::of(cx).reached(self.id()).was_ready {
+            return self.give_up(&format!("is unhealthy: {why}"), cx);
+        }
         let Some(other) = self.dependent(|what| what == Dependency::Healthy) else { return };
         if !ClusterState::of(cx).reached(self.id()).was_ready {
             let (name, log) = (self.group().name, self.host.evidence().text());
             self.service.stage = Stage::Stopped;
             self.host.fail(format!("`{other}` cannot start, because `{name}` is unhealthy: {why}; if it is only slow, give its health check a longer start period\n{log}"), cx);
         }
+    }
+
+    /// Whether other groups wait for it, and all of them can do without it.
+    pub(super) fn is_optional(&self) -> bool {
+        let waits = |other: &&Group| other.depends_on.iter().any(|&(it, _)| it == self.group);
+        let mut dependents = self.member.settings.groups.iter().filter(waits).peekable();
+        dependents.peek().is_some() && dependents.all(|it| it.optional.contains(&self.group))
+    }
+
+    /// Its first start has failed, and the other groups go on without it.
+    pub(super) fn give_up(&mut self, why: &str, cx: &mut Cx<'_>) {
+        cx.emit(Event::Warning(format!(
+            "the optional service `{}` is not tested, because it {why}",
+            self.group().name
+        )));
+        cx.emit(Event::GivenUp);
+        ClusterState::note(&self.member, cx, |reached| reached.is_given_up = true);
     }
 
     pub(super) fn describe_wait(&self, group: usize, what: Dependency) -> String {
@@ -87,7 +109,7 @@ impl ProgramNode {
         if !self.shares_state() {
             return;
         }
-        self.probes = Probes::default();
+        self.service.probes = Probes::default();
         self.await_probe(cx);
         if !self.has_ready_pattern() && !ClusterState::of(cx).reached(self.id()).has_listened {
             cx.set_timer(Timer::Silent, if self.launch().is_test() { SILENT_CLOSURE } else { SILENT });
@@ -114,7 +136,10 @@ impl ProgramNode {
     pub(super) fn serves_clients(&self, cx: &mut Cx<'_>) -> bool {
         let has_steps_left =
             self.shares_state() && ClusterState::of(cx).has_steps_left(self.id(), &self.member);
-        self.service.stage == Stage::Finished || self.service.incarnation.is_ready && !has_steps_left
+        let is_given_up = self.shares_state() && ClusterState::of(cx).reached(self.id()).is_given_up;
+        is_given_up
+            || self.service.stage == Stage::Finished
+            || self.service.incarnation.is_ready && !has_steps_left
     }
 
     pub(super) fn answer_clients(&mut self, cx: &mut Cx<'_>) {

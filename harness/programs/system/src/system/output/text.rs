@@ -45,6 +45,16 @@ pub(crate) fn interned(name: &str) -> &'static str {
     known
 }
 
+/// Replaces times and ids, so that a sweep has few different lines. Small numbers, such as those of errors, stay.
+pub(crate) fn without_numbers(line: &str) -> String {
+    let varies = |word: &str| word.bytes().filter(u8::is_ascii_digit).count() > 3;
+    let words = line.split_inclusive([' ', '\t', '"']).map(|word| match varies(word) {
+        true => format!("#{}", word.trim_start_matches(|it| !matches!(it, ' ' | '\t' | '"'))),
+        false => word.to_owned(),
+    });
+    words.collect()
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;

@@ -5,9 +5,11 @@ use std::net::IpAddr;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
+use stormglass_core::behaviours::Behaviours;
 use stormglass_core::time::Duration;
 use stormglass_files::programs::braces::escaped;
 use stormglass_files::programs::{self, Program};
+use stormglass_linux::internal::containers::signal_named;
 use stormglass_linux::{Config, Volume};
 use stormglass_plan::problem::Problem;
 
@@ -17,12 +19,22 @@ use super::written::Written;
 use crate::system::software::image::{self, Image, USUAL_PATH};
 use crate::system::software::images;
 
+/// A program may take this long to stop, unless its group says otherwise.
+pub(crate) const TIME_TO_STOP: Duration = Duration::from_secs(10);
+const SIGTERM: i32 = 15;
+
 pub(crate) struct Container {
     /// With its name in the scenario.
     pub(crate) image: Option<(String, Arc<Image>)>,
     pub(crate) folder: String,
     volumes: Vec<Volume>,
     names: Vec<(IpAddr, String)>,
+    pub(crate) has_init: bool,
+    /// The stop signal of the group, and that of its image.
+    stop_signals: [Option<i32>; 2],
+    pub(crate) stop_grace: Duration,
+    pub(crate) memory_limit: Option<u64>,
+    open_files: Option<[u64; 2]>,
 }
 
 /// A health check with all its settings.
@@ -64,7 +76,39 @@ impl Container {
         }
         let names =
             written.group.into_iter().flat_map(|group| &group.hosts).map(|(name, &ip)| (ip, name.clone()));
-        Ok(Container { image, folder, volumes: volumes.into_values().collect(), names: names.collect() })
+        let signal = |name: Option<&String>, key: &str| {
+            let unknown = |name: &String| {
+                Problem::new(format!("{path}.{key}"), format!("the stop signal `{name}` does not exist"))
+                    .expected("a name such as `SIGQUIT`, or a number")
+            };
+            name.filter(|it| !it.is_empty())
+                .map(|name| signal_named(name).ok_or_else(|| unknown(name)))
+                .transpose()
+        };
+        let group = written.group;
+        let own_signal = signal(group.and_then(|it| it.stop_signal.as_ref()), "stop-signal")?;
+        let of_image = defaults.and_then(|it| it.stop_signal.as_ref()).filter(|_| own_signal.is_none());
+        Ok(Container {
+            stop_signals: [own_signal, signal(of_image, "image")?],
+            image,
+            folder,
+            volumes: volumes.into_values().collect(),
+            names: names.collect(),
+            has_init: group.is_some_and(|it| it.init),
+            stop_grace: group.and_then(|it| it.stop_grace).unwrap_or(TIME_TO_STOP),
+            memory_limit: group.and_then(|it| it.memory_limit),
+            open_files: group.and_then(|it| it.open_files).map(|limits| limits.map(u64::from)),
+        })
+    }
+
+    /// Whether it starts, stops and ends as in Docker. Otherwise its program is a service on its host.
+    pub(crate) const fn is_like_docker(&self, behaviours: Behaviours) -> bool {
+        self.image.is_some() && !behaviours.containers_are_services
+    }
+
+    pub(crate) fn stop_signal(&self, behaviours: Behaviours) -> i32 {
+        let [own, of_image] = self.stop_signals;
+        own.or(of_image.filter(|_| self.is_like_docker(behaviours))).unwrap_or(SIGTERM)
     }
 
     pub(crate) fn image(&self) -> Option<&Image> {
@@ -163,6 +207,7 @@ impl Container {
         config.host.image = self.image().map(|image| image.files.clone());
         config.host.volumes.clone_from(&self.volumes);
         config.host.names.clone_from(&self.names);
+        (config.host.memory_limit, config.host.open_files) = (self.memory_limit, self.open_files);
         config.host.folders.extend((self.folder != HOME).then(|| self.folder.clone()));
         // The resolver knows these names, unless containers have them.
         config.hosts.retain(|_| self.image.is_none());

@@ -42,6 +42,9 @@ pub(crate) struct Group {
     pub(crate) max_restarts: u32,
     /// With the index of each group.
     pub(crate) depends_on: Vec<(usize, Dependency)>,
+    /// Those of these groups without which it starts if they fail, and those with which it is restarted.
+    pub(crate) optional: Vec<usize>,
+    pub(crate) restarts_with: Vec<usize>,
     pub(crate) is_spared: bool,
     /// Whether the scenario has settings of a health check, and not only the image.
     pub(crate) has_own_health: bool,
@@ -126,6 +129,8 @@ impl Group {
                 .iter()
                 .filter_map(|(other, &what)| Some((scope.group(other)?, what)))
                 .collect(),
+            optional: settings.optional.iter().filter_map(|other| scope.group(other)).collect(),
+            restarts_with: settings.restarts_with.iter().filter_map(|other| scope.group(other)).collect(),
             has_own_health: settings.health.is_some(),
             is_spared: settings.spared == Some(true),
         })

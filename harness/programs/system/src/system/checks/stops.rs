@@ -1,0 +1,68 @@
+//! The check that a container answers the requests that it has read before it stops.
+
+use stormglass_core::coverage::Coverage;
+use stormglass_core::excuse::{Disturbance, Harm};
+use stormglass_core::figure::Figure;
+use stormglass_core::id::NodeId;
+use stormglass_core::monitor::{Monitor, View};
+use stormglass_core::time::Time;
+use stormglass_core::verdict::{Verdict, Violation};
+use stormglass_explore::report::WARNED;
+use stormglass_plan::internal::ViolationDetails;
+
+use super::system::CheckedSystem;
+use crate::system::host::event::Event;
+use crate::system::output::text::without_numbers;
+
+pub(super) const CHECK: &str = "stops-gracefully";
+
+#[derive(Clone, Default)]
+pub(super) struct StopsGracefully {
+    warnings: Vec<Figure>,
+}
+
+impl<S: CheckedSystem> Monitor<S> for StopsGracefully {
+    fn name(&self) -> &'static str {
+        CHECK
+    }
+
+    fn about(&self) -> &'static str {
+        "after its stop signal, a container answers the requests of HTTP that it has read"
+    }
+
+    fn on_event(&mut self, at: Time, node: NodeId, event: &Event, world: &dyn View<S>) -> Verdict {
+        let (Event::Dropped { request, age, is_usual }, Some(own)) = (event, world.node(node)) else {
+            return Verdict::Ok;
+        };
+        let name = own.group_name();
+        // Another fault may have kept the program from answering in time, and so may the stop of another service.
+        let is_peer = |&other: &NodeId| world.node(other).is_some_and(|it| it.group_name() == name);
+        let has_delayed = |it: &Disturbance| {
+            let is_own_stop = it.does_to(Harm::StopsGracefully, node) && it.fault.nodes.iter().all(is_peer);
+            it.hinders() && it.is_recent(at, *age) && !is_own_stop
+        };
+        if world.disturbances().iter().any(has_delayed) {
+            return Verdict::Ok;
+        }
+        if !is_usual {
+            let text = format!(
+                "when it stopped, `{name}` dropped `{}`; that is harmless only if this request waits for an event",
+                without_numbers(request)
+            );
+            Coverage::new(WARNED, 0, 1).add_to(&text, &mut self.warnings);
+            return Verdict::Ok;
+        }
+        let summary =
+            format!("{node} stops without answering `{request}`, which it has read {} earlier", age.rough());
+        let help = "a server must handle its stop signal: close its port, finish its requests, and then exit";
+        let violation =
+            Violation { at: Some(at), evidence: vec![help.to_owned()], ..Violation::new(CHECK, summary) };
+        ViolationDetails::of_rule(format!("`{name}` drops a request when it stops"), &[node])
+            .attach(violation)
+            .into()
+    }
+
+    fn figures(&self) -> Vec<Figure> {
+        self.warnings.clone()
+    }
+}

@@ -1,0 +1,161 @@
+//! Starts and stops the container or program of a node.
+
+use stormglass_core::time::Duration;
+use stormglass_linux::Exit;
+use stormglass_linux::internal::{awaits_syncs, containers};
+
+use super::ProgramNode;
+use super::incarnation::Incarnation;
+use super::service::{Action, Stage};
+use crate::system::host::context::Cx;
+use crate::system::host::driver::HostDriver;
+use crate::system::host::event::{Event, Timer};
+
+impl ProgramNode {
+    pub(super) fn proceed(&mut self, action: Action, cx: &mut Cx<'_>) {
+        if action == Action::Boot
+            && !cx.behaviours().kill_aborts_syncs
+            && self.host.machine().is_some_and(awaits_syncs)
+        {
+            self.service.stage = Stage::Dying;
+            return self.step(cx, |_| ());
+        }
+        if action == Action::Boot && self.is_held(cx) {
+            self.service.stage = Stage::Held;
+            return self.step(cx, |_| ());
+        }
+        if matches!(action, Action::Boot | Action::Launch) && self.begin_reboot(cx) {
+            return;
+        }
+        if let Some(stage) = (action == Action::Boot).then(|| self.held_stage(cx)).flatten() {
+            self.service.stage = stage;
+            return self.step(cx, |_| ());
+        }
+        let (group, service) = (&self.member.settings.groups[self.group], &mut self.service);
+        if action == Action::Boot {
+            service.incarnation = Incarnation::new(cx.elapsed(), group);
+            self.host.take_evidence();
+        }
+        let launch = &group.versions[self.version].launch;
+        let events = self.host.step(&self.member, launch, cx, |input| {
+            service.stage = service.act(action, launch, input)?;
+            Ok(())
+        });
+        if let (Stage::Running(_), Some(port)) = (service.stage, &mut self.port) {
+            port.begin(&self.member, cx);
+        }
+        if let Stage::Running(_) = service.stage {
+            self.operator.finish_restarts(cx);
+        }
+        if let Stage::Before(_) = service.stage {
+            cx.set_timer(Timer::Proceed, group.restart_after);
+        }
+        if let Stage::Running(_) = service.stage {
+            self.note_start(cx);
+        }
+        self.handle(events, cx);
+    }
+
+    pub(super) fn schedule(&mut self, action: Action, after: Duration, cx: &mut Cx<'_>) {
+        self.service.stage = Stage::Before(action);
+        cx.set_timer(Timer::Proceed, after);
+    }
+
+    pub(super) fn is_like_docker(&self, cx: &Cx<'_>) -> bool {
+        self.launch().container.is_like_docker(cx.behaviours())
+    }
+
+    /// Asks the program to stop, so that it starts again.
+    pub(super) fn stop(&mut self, cx: &mut Cx<'_>) {
+        (self.service.restarts, self.service.backoff) = Default::default();
+        match self.service.stage {
+            Stage::Running(job) => {
+                let container = &self.launch().container;
+                let signal = container.stop_signal(cx.behaviours());
+                cx.set_timer(Timer::Proceed, container.stop_grace);
+                self.service.stage = Stage::Stopping(job);
+                self.step(cx, |input| containers::stop(input.machine, job, signal, input.host));
+            }
+            Stage::Stopped => {
+                self.service.exits = (0, 0);
+                self.schedule(Action::Boot, Duration::ZERO, cx);
+            }
+            _ => {}
+        }
+    }
+
+    /// The program still runs, and is killed.
+    pub(super) fn end_grace_period(&mut self, cx: &mut Cx<'_>) {
+        if cx.behaviours().containers_are_services {
+            return self.stopped(None, cx);
+        }
+        let (name, grace) = (self.group().name, self.launch().container.stop_grace);
+        if !self.service.incarnation.ports.is_empty() && !grace.is_zero() {
+            let is_first = self.is_like_docker(cx) && !self.launch().container.has_init;
+            let hint = if is_first {
+                "; process 1 gets only the signals that it handles, and a shell passes none on"
+            } else {
+                ""
+            };
+            cx.emit(Event::Warning(format!(
+                "`{name}` still ran {grace} after its stop signal, and was killed{hint}"
+            )));
+        }
+        self.step(cx, |input| input.machine.kill(None, input.host));
+        self.stopped(None, cx);
+    }
+
+    /// The program has ended after its stop signal, or has had enough time for that.
+    pub(super) fn stopped(&mut self, exit: Option<Exit>, cx: &mut Cx<'_>) {
+        if !cx.behaviours().containers_are_services {
+            let how =
+                exit.map_or("is killed at the end of its grace period".to_owned(), |exit| exit.to_string());
+            cx.emit(Event::Down(format!("stops: `{}` {how}", self.launch().command.name)));
+        }
+        for dropped in self.host.machine_mut().map(containers::take_dropped_requests).unwrap_or_default() {
+            cx.emit(Event::Dropped { request: dropped.line, age: dropped.age, is_usual: dropped.is_usual });
+        }
+        self.end("its node restarts", cx);
+        self.schedule(Action::Boot, self.group().restart_after, cx);
+        cx.set_timer(Timer::Clean, Duration::ZERO);
+    }
+
+    /// The container has ended, in any way. Returns what was observed of it.
+    pub(super) fn end(&mut self, why: &'static str, cx: &mut Cx<'_>) -> Incarnation {
+        self.end_helpers(why, cx);
+        let next = Incarnation::new(cx.elapsed(), self.group());
+        std::mem::replace(&mut self.service.incarnation, next)
+    }
+
+    /// Another version or a new container sees other files, so the host reboots for it. Returns whether it must first sync its disk.
+    fn begin_reboot(&mut self, cx: &mut Cx<'_>) -> bool {
+        let wanted = self.wanted_version(cx);
+        if (wanted == self.version || !self.host.has_booted()) && !self.is_replaced(cx) {
+            self.version = wanted;
+            return false;
+        }
+        self.service.stage = Stage::Rebooting;
+        self.step(cx, |input| {
+            input.machine.kill(None, input.host);
+            input.machine.sync_all(input.host);
+        });
+        true
+    }
+
+    pub(super) fn finish_reboot(&mut self, cx: &mut Cx<'_>) {
+        self.service.stage = Stage::Before(Action::Boot);
+        if self.is_like_docker(cx) {
+            self.step(cx, |input| containers::forget_writable_layer(input.machine, input.host));
+            cx.emit(Event::Platform(
+                "is a new container, which has only the files of its image and its volumes".to_owned(),
+            ));
+        }
+        self.note_replacement(cx);
+        (self.host, self.version) = (HostDriver::default(), self.wanted_version(cx));
+        if !cx.behaviours().containers_are_services {
+            self.host.recall_earlier_starts(&self.member, cx);
+        }
+        self.operator.forget_commands();
+        self.schedule(Action::Boot, Duration::ZERO, cx);
+    }
+}
