@@ -33,6 +33,7 @@ impl App {
             Err(error) => return report(&UsageError::new(error.to_string().trim_end())),
         };
         signals::handle_signals();
+        crate::progress::show_boots();
         match app.execute(parsed, &mut ReservedStdout::take()) {
             Ok(ExitStatus::Violated) if let Some(&status) = crate::exit::PASSED_ON.get() => status.into(),
             Ok(status) => status.into(),

@@ -72,6 +72,15 @@ pub fn during<T>(what: &str, work: impl FnOnce() -> T) -> T {
     work()
 }
 
+/// From now on, a long first start of a system shows what it waits for.
+#[doc(hidden)]
+pub fn show_boots() {
+    stormglass_explore::internal::boot_progress::observe(|| {
+        let mut progress = Progress::new(LONG_SWEEP);
+        Box::new(move |text| progress.show(text))
+    });
+}
+
 /// Makes room for a message. The line appears again below it.
 pub(crate) fn erase(out: &mut io::StderrLock<'_>) {
     if line().is_some() {

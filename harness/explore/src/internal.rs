@@ -4,7 +4,7 @@ use std::ops::ControlFlow;
 
 use stormglass_plan::problem::Problem;
 use stormglass_plan::scenario::Expect;
-pub use stormglass_subject::internal::log_lines;
+pub use stormglass_subject::internal::{boot_progress, log_lines};
 
 use crate::case::Case;
 pub use crate::host_names::HostNames;

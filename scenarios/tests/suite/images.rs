@@ -2,6 +2,7 @@
 
 mod building;
 mod giving_up;
+mod life;
 mod outside;
 mod released;
 mod secrets;

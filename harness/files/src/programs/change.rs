@@ -22,7 +22,7 @@ pub struct Change {
     pub every: Option<Duration>,
     /// A command that runs beside the program of the node, with its packages, files and environment. It must exit with status 0.
     pub run: Option<Vec<String>>,
-    /// The program gets `SIGTERM`, and starts again in this version: a name in `versions`, or `default` for the group's own settings.
+    /// The program gets its stop signal, and starts again in this version: a name in `versions`, or `default` for the group's own settings.
     pub restart: Option<String>,
 }
 

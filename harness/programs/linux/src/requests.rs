@@ -24,6 +24,8 @@ pub struct Unanswered {
     pub age: Duration,
     /// Whether the container has answered such a request quickly before. Otherwise it may be one that waits for an event.
     pub is_usual: bool,
+    /// Whether its process has ended at once after the stop signal, so that nothing can have kept it waiting.
+    pub is_abandoned: bool,
 }
 
 #[derive(Clone, Debug, Default)]
@@ -32,8 +34,10 @@ pub(crate) struct Requests {
     /// The line of each one, and when it was read.
     open: BTreeMap<Socket, (Vec<u8>, Nanos)>,
     answered: BTreeSet<Vec<u8>>,
-    /// What was dropped since the stop signal; `None` before it.
-    pub(crate) dropped: Option<Vec<Unanswered>>,
+    /// The time of the stop signal, and what was dropped since; `None` before it.
+    pub(crate) stop: Option<(Nanos, Vec<Unanswered>)>,
+    /// Whether the descriptors of a process that has ended are being closed.
+    pub(crate) is_exiting: bool,
 }
 
 /// A program has read these bytes of a connection.
@@ -57,7 +61,8 @@ pub(crate) fn note_write(os: &mut Os, socket: Socket) {
 
 /// A connection is about to be closed.
 pub(crate) fn note_close(os: &mut Os, socket: Socket) {
-    let (Some((line, read)), Some(dropped)) = (os.requests.open.remove(&socket), &mut os.requests.dropped)
+    let (Some((line, read)), Some((signalled, dropped))) =
+        (os.requests.open.remove(&socket), &mut os.requests.stop)
     else {
         return;
     };
@@ -71,6 +76,7 @@ pub(crate) fn note_close(os: &mut Os, socket: Socket) {
         dropped.push(Unanswered {
             line: line.escape_ascii().to_string(),
             age: Duration::from_nanos((os.clock.now - read) as u64),
+            is_abandoned: os.requests.is_exiting && os.clock.now - *signalled < SECOND,
             is_usual: os.requests.answered.contains(&kind_of(&line)),
         });
     }

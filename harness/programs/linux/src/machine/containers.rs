@@ -23,7 +23,7 @@ pub fn begin(machine: &mut Machine, has_supervisor: bool, host: &mut Host<'_>) {
         os.files.semaphores = Default::default();
         os.fs.empty_memory_folders();
         os.resources.exhausted.clear();
-        (os.requests.are_watched, os.requests.dropped) = (true, None);
+        (os.requests.are_watched, os.requests.stop) = (true, None);
     });
 }
 
@@ -50,14 +50,14 @@ pub fn signal_name(number: i32) -> String {
 /// Sends a job its stop signal.
 pub fn stop(machine: &mut Machine, job: Job, signal: i32, host: &mut Host<'_>) {
     machine.on(host, |Machine { os, .. }| {
-        os.requests.dropped.get_or_insert_default();
+        os.requests.stop.get_or_insert((os.clock.now, Vec::new()));
         tasks::signal_job(os, job, signal);
     });
 }
 
 /// The requests that were dropped since the stop signal.
 pub fn take_dropped_requests(machine: &mut Machine) -> Vec<Unanswered> {
-    machine.os.requests.dropped.take().unwrap_or_default()
+    machine.os.requests.stop.take().unwrap_or_default().1
 }
 
 /// Kills the process of a job that has filled most memory. Returns its name, and whether it was the first one.

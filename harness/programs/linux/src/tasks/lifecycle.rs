@@ -124,9 +124,11 @@ fn remove_process(os: &mut Os, id: Id) -> Option<Family> {
     }
     let mut process = os.tasks.processes.remove(&id)?;
     os.activity += 1;
+    os.requests.is_exiting = true;
     for file in process.descriptors.take_where(|_, _| true) {
         descriptors::close(os, id, file);
     }
+    os.requests.is_exiting = false;
     if let Some(parent) = os.tasks.processes.get_mut(&process.family.parent) {
         parent.children_time += process.time + process.children_time;
     }

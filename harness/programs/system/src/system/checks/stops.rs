@@ -5,13 +5,14 @@ use stormglass_core::excuse::{Disturbance, Harm};
 use stormglass_core::figure::Figure;
 use stormglass_core::id::NodeId;
 use stormglass_core::monitor::{Monitor, View};
-use stormglass_core::time::Time;
+use stormglass_core::time::{Duration, Time};
 use stormglass_core::verdict::{Verdict, Violation};
 use stormglass_explore::report::WARNED;
 use stormglass_plan::internal::ViolationDetails;
 
 use super::system::CheckedSystem;
 use crate::system::host::event::Event;
+use crate::system::nodes::ProgramNode;
 use crate::system::output::text::without_numbers;
 
 pub(super) const CHECK: &str = "stops-gracefully";
@@ -31,19 +32,36 @@ impl<S: CheckedSystem> Monitor<S> for StopsGracefully {
     }
 
     fn on_event(&mut self, at: Time, node: NodeId, event: &Event, world: &dyn View<S>) -> Verdict {
-        let (Event::Dropped { request, age, is_usual }, Some(own)) = (event, world.node(node)) else {
+        let Some(name) = matches!(event, Event::Dropped { .. } | Event::Overdue(..))
+            .then(|| world.node(node))
+            .flatten()
+            .map(ProgramNode::group_name)
+        else {
             return Verdict::Ok;
         };
-        let name = own.group_name();
-        // Another fault may have kept the program from answering in time, and so may the stop of another service.
-        let is_peer = |&other: &NodeId| world.node(other).is_some_and(|it| it.group_name() == name);
-        let has_delayed = |it: &Disturbance| {
-            let is_own_stop = it.does_to(Harm::StopsGracefully, node) && it.fault.nodes.iter().all(is_peer);
-            it.hinders() && it.is_recent(at, *age) && !is_own_stop
+        // Another fault may have kept the program waiting, and so may the stop of another service.
+        let was_hindered = |span: Duration| {
+            let is_peer = |&other: &NodeId| world.node(other).is_some_and(|it| it.group_name() == name);
+            let is_own_stop = |it: &Disturbance| {
+                it.does_to(Harm::StopsGracefully, node) && it.fault.nodes.iter().all(is_peer)
+            };
+            world.disturbances().iter().any(|it| it.hinders() && it.is_recent(at, span) && !is_own_stop(it))
         };
-        if world.disturbances().iter().any(has_delayed) {
-            return Verdict::Ok;
-        }
+        let (request, age, is_usual) = match event {
+            Event::Dropped { request, age, is_usual, is_abandoned }
+                if *is_abandoned || !was_hindered(*age) =>
+            {
+                (request, age, is_usual)
+            }
+            Event::Overdue(grace, text) => {
+                let holds_up = |it: &Disturbance| it.does_to(Harm::HoldsUp, node) && it.is_recent(at, *grace);
+                if !world.disturbances().iter().any(holds_up) {
+                    Coverage::new(WARNED, 0, 1).add_to(text, &mut self.warnings);
+                }
+                return Verdict::Ok;
+            }
+            _ => return Verdict::Ok,
+        };
         if !is_usual {
             let text = format!(
                 "when it stopped, `{name}` dropped `{}`; that is harmless only if this request waits for an event",

@@ -159,7 +159,11 @@ pub(crate) enum Event {
         age: Duration,
         /// Whether the container usually answers such a request quickly.
         is_usual: bool,
+        /// Whether its process has ended at once.
+        is_abandoned: bool,
     },
+    /// A server still runs at the end of its grace period, which was this long. The text is the warning of that.
+    Overdue(Duration, String),
     /// A job or server that others need not have cannot start.
     GivenUp,
 }
@@ -279,6 +283,7 @@ impl fmt::Debug for Event {
             Event::Runs(command) => write!(f, "runs {command}"),
             Event::Preempted(text) => write!(f, "{PREEMPTED}{text}"),
             Event::Warning(text) | Event::Platform(text) | Event::Down(text) => f.write_str(text),
+            Event::Overdue(grace, _) => write!(f, "still runs {grace} after its stop signal"),
             Event::Dropped { request, .. } => write!(f, "drops the request `{request}`"),
             Event::GivenUp => {
                 f.write_str("has failed to start, and the services for which it is optional go on without it")

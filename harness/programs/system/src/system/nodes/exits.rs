@@ -49,6 +49,9 @@ impl ProgramNode {
             ..incarnation.exit_facts(exit, group, cx.elapsed())
         };
         let meaning = facts.meaning();
+        // After so long, it has started, and its later exits are no failure of its first start.
+        let has_started = age >= STABLE && meaning == Meaning::Excused(Excuse::RestartPolicy);
+        self.service.is_first_start &= !has_started || cx.behaviours().containers_are_services;
         if meaning == Meaning::Finished {
             self.finish(cx);
             if self.has_left_processes(&incarnation) && !is_awaited {

@@ -2,7 +2,7 @@
 
 use stormglass_core::time::Duration;
 use stormglass_linux::Exit;
-use stormglass_linux::internal::{awaits_syncs, containers};
+use stormglass_linux::internal::{Unanswered, awaits_syncs, containers};
 
 use super::ProgramNode;
 use super::incarnation::Incarnation;
@@ -97,9 +97,8 @@ impl ProgramNode {
             } else {
                 ""
             };
-            cx.emit(Event::Warning(format!(
-                "`{name}` still ran {grace} after its stop signal, and was killed{hint}"
-            )));
+            let text = format!("`{name}` still ran {grace} after its stop signal, and was killed{hint}");
+            cx.emit(Event::Overdue(grace, text));
         }
         self.step(cx, |input| input.machine.kill(None, input.host));
         self.stopped(None, cx);
@@ -113,7 +112,8 @@ impl ProgramNode {
             cx.emit(Event::Down(format!("stops: `{}` {how}", self.launch().command.name)));
         }
         for dropped in self.host.machine_mut().map(containers::take_dropped_requests).unwrap_or_default() {
-            cx.emit(Event::Dropped { request: dropped.line, age: dropped.age, is_usual: dropped.is_usual });
+            let Unanswered { line: request, age, is_usual, is_abandoned, .. } = dropped;
+            cx.emit(Event::Dropped { request, age, is_usual, is_abandoned });
         }
         self.end("its node restarts", cx);
         self.schedule(Action::Boot, self.group().restart_after, cx);

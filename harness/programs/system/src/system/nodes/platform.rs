@@ -31,7 +31,9 @@ impl ProgramNode {
                 (Ordered::ExhaustDescriptors, _) => {}
                 (_, Stage::Finished | Stage::Stopped) => self.finish_order(order, cx),
                 _ if is_over => self.finish_order(order, cx),
-                (Ordered::OomKill, Stage::Running(job)) => self.kill_largest(order, job, cx),
+                (Ordered::OomKill, Stage::Running(job) | Stage::Stopping(job)) => {
+                    self.kill_largest(order, job, cx)
+                }
                 (Ordered::OomKill, _) => self.finish_order(order, cx),
                 (_, Stage::Running(_)) if order.has_begun => self.complete_restart(order, cx),
                 (_, Stage::Running(_)) if self.is_settled() && self.has_turn(order, cx) => {
