@@ -49,6 +49,13 @@ pub(crate) fn fixed_files(config: &Config) -> Vec<(String, String)> {
             files.retain(|(other, _)| *other != path);
             files.push((path, format!("{value}\n")));
         }
+        // The JVM looks no further unless all these controllers are listed.
+        let controllers =
+            ["cpuset", "cpu", "cpuacct", "blkio", "memory", "pids"].map(|it| format!("{it}\t0\t1\t1\n"));
+        files
+            .iter_mut()
+            .filter(|(path, _)| path == "/proc/cgroups")
+            .for_each(|(_, text)| *text += &controllers.concat());
     }
     files
 }
