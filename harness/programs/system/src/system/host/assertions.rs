@@ -15,13 +15,13 @@ use std::collections::BTreeMap;
 
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
+use stormglass_core::commons::Noticed;
 use stormglass_core::time::Duration;
 
 use super::cluster_state::{ClusterState, Seen};
 use super::context::Cx;
 use super::event::{Event, Held};
 use super::member::Member;
-use super::triggers;
 use crate::system::output::text::{excerpt, interned, printable};
 
 const MOST_ASSERTIONS: usize = 10_000;
@@ -200,9 +200,18 @@ fn evaluate(assertion: &Value, cx: &mut Cx<'_>) -> Option<()> {
         seen.name.clone(),
         Some(&assertion["details"]).filter(|it| !it.is_null() && **it != json!({})).map(shortened),
     );
+    // A name has only the beginning of a long message, which other conditions may share.
+    let checksum = match what.ends_with("…\"") {
+        true => format!(" #{:08x}", crc32fast::hash(key.as_bytes())),
+        false => String::new(),
+    };
     match kind {
-        "always" if must_hit => cx.sometimes(interned(&format!("{name} is evaluated")), is_hit),
-        "sometimes" | "reachable" => triggers::sometimes(cx, interned(&name), is_hit && holds),
+        "always" if must_hit => cx.sometimes(interned(&format!("{name}{checksum} is evaluated")), is_hit),
+        "sometimes" | "reachable" => {
+            cx.sometimes(interned(&format!("{name}{checksum}")), is_hit && holds);
+            // Saved plans wait for the name without a checksum.
+            cx.commons().noticed.extend((is_hit && holds).then(|| Noticed::Condition(interned(&name))));
+        }
         _ => {}
     }
     if is_new && is_refuted {
