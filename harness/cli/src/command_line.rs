@@ -13,7 +13,7 @@ use crate::commands::{Command, CommandLine};
 use crate::exit::{ExitStatus, INVALID_INPUT, UsageError};
 use crate::output::{Output, not_printed, notice};
 use crate::reserved_stdout::ReservedStdout;
-use crate::{invocation, signals, start_watchdog, suggestions};
+use crate::{file_option, invocation, signals, start_watchdog, suggestions};
 
 impl App {
     /// Executes the arguments of the process, prints to standard output and standard error, and returns the exit code. What the code
@@ -69,6 +69,7 @@ impl App {
 
     fn parse(&self, words: impl IntoIterator<Item = OsString>) -> Result<CommandLine, clap::Error> {
         let mut command = CommandLine::command().bin_name(self.called());
+        let words = file_option::replace(&command, Vec::from_iter(words))?;
         let matches = command
             .try_get_matches_from_mut(words)
             .map_err(|error| suggestions::add_suggestion(self, &CommandLine::command(), error))?;

@@ -51,6 +51,7 @@ mod unpack;
 #[command(
     version,
     display_name = "stormglass",
+    mut_subcommands = crate::file_option::add_to,
     after_help = "Exit codes: 0 as expected, 1 a check was violated or a planted bug was not found, 2 invalid input, \
                   3 undecided or stopped by Ctrl-C or SIGTERM, 141 the output was closed."
 )]

@@ -3,7 +3,10 @@
 use std::io::Write;
 use std::path::Path;
 
+#[cfg(feature = "programs")]
+use stormglass_compose::internal::Files;
 use stormglass_files::Source;
+use stormglass_files::internal::compose_files;
 use toml::Table;
 
 use crate::exit::UsageError;
@@ -19,18 +22,40 @@ pub(crate) enum Use {
     Listed,
 }
 
-/// The scenario of a Compose file; `None` if this is another kind of file. Its notes are printed.
+/// The scenario of a Compose project.
+pub(crate) struct Translated {
+    pub(crate) source: Source,
+    /// The first of its files.
+    pub(crate) file: String,
+}
+
+/// The Compose files in the name of a scenario, if it is a list of them.
+pub(crate) fn listed(name: &str) -> Option<Vec<&str>> {
+    compose_files::split(name).filter(|_| cfg!(feature = "programs"))
+}
+
+/// The scenario of a Compose file or a list of them, whose paths begin in `folder`; `None` for any other name. Its notes are printed.
 #[cfg(feature = "programs")]
-pub(crate) fn translated(path: &Path, purpose: Use) -> Option<Result<Source, UsageError>> {
-    stormglass_compose::is_compose(path).then(|| {
-        let environment = stormglass_files::internal::variables::environment();
-        let translation = stormglass_compose::translate(path, environment, purpose == Use::Alone)
+pub(crate) fn translated(folder: &Path, name: &Path, purpose: Use) -> Option<Result<Translated, UsageError>> {
+    let files = match name.to_str().and_then(listed) {
+        Some(files) => Files::Listed(files.into_iter().map(|file| folder.join(file)).collect()),
+        None if compose_files::is_compose(name) => Files::Named(folder.join(name)),
+        None => return None,
+    };
+    Some(translate(&files, purpose))
+}
+
+/// The same for files that are known to be those of a project.
+#[cfg(feature = "programs")]
+pub(crate) fn translate(files: &Files, purpose: Use) -> Result<Translated, UsageError> {
+    let environment = stormglass_files::internal::variables::environment();
+    let (translation, file) =
+        stormglass_compose::internal::translate(files, Path::new("."), environment, purpose == Use::Alone)
             .map_err(|error| UsageError::new(error.to_string()))?;
-        for note in translation.notes.iter().filter(|_| purpose != Use::Listed) {
-            crate::output::notice(&format!("note: {}: {note}", path.display()));
-        }
-        Ok(translation.source)
-    })
+    for note in translation.notes.iter().filter(|_| purpose != Use::Listed) {
+        crate::output::notice(&format!("note: {}: {note}", file.display()));
+    }
+    Ok(Translated { source: translation.source, file: file.display().to_string() })
 }
 
 /// Brings the images in the `params` of a scenario or plan into the cache, and returns their number.
@@ -60,7 +85,7 @@ pub(crate) fn unpack_images(params: &Table, out: &mut dyn Write) -> Result<usize
 }
 
 #[cfg(not(feature = "programs"))]
-pub(crate) const fn translated(_: &Path, _: Use) -> Option<Result<Source, UsageError>> {
+pub(crate) const fn translated(_: &Path, _: &Path, _: Use) -> Option<Result<Translated, UsageError>> {
     None
 }
 

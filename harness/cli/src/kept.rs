@@ -10,10 +10,12 @@ use stormglass_core::verdict::{Undecided, Verdict, Violation};
 use stormglass_explore::Case;
 use stormglass_explore::internal::Origin;
 use stormglass_files::Source;
+use stormglass_files::internal::compose_files;
 use stormglass_plan::scenario::Scenario;
 use stormglass_report::failure_page;
 
 use crate::app::App;
+use crate::containers;
 use crate::exit::UsageError;
 use crate::invocation::quoted;
 use crate::library::Library;
@@ -55,9 +57,10 @@ pub(crate) fn scenario_of(app: &App, origin: &Origin) -> Result<Box<dyn Case>, U
 /// A name or path that also holds in another clone of the project.
 pub(crate) fn portable(scenario: &str) -> String {
     let here = std::env::current_dir().unwrap_or_default();
-    Path::new(scenario)
-        .strip_prefix(here)
-        .map_or_else(|_| scenario.to_owned(), |path| path.display().to_string())
+    let inside =
+        |name: &str| Path::new(name).strip_prefix(&here).unwrap_or(name.as_ref()).display().to_string();
+    let files = containers::listed(scenario).map(|files| Vec::from_iter(files.into_iter().map(inside)));
+    files.and_then(|files| compose_files::joined(&files).ok()).unwrap_or_else(|| inside(scenario))
 }
 
 /// The results of all kept plans.

@@ -34,6 +34,7 @@ pub mod kept;
 mod sweep_report;
 mod sweeps;
 mod containers;
+mod file_option;
 mod correct_version;
 mod slow_build;
 #[cfg(feature = "formats")]

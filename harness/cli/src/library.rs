@@ -17,8 +17,9 @@ use stormglass_files::composed::Composed;
 use stormglass_plan::problem::{Problem, nearest};
 use stormglass_plan::scenario::Scenario;
 
-use crate::containers::{self, Use};
+use crate::containers::{self, Translated, Use};
 use crate::exit::UsageError;
+use crate::file_option;
 use crate::invocation::quoted;
 pub(crate) use crate::plan_file::{is_plan, is_toml};
 
@@ -259,7 +260,7 @@ impl Library {
     /// # Errors
     /// If there is none, or it is invalid.
     pub fn load(&self, name: &str, registry: &Registry) -> Result<Loaded, UsageError> {
-        let called = quoted(name);
+        let called = file_option::called(name);
         if let Some(scenario) = self.built.iter().find(|scenario| scenario.name == name) {
             return Ok(Loaded::new(scenario.clone(), called, None, registry));
         }
@@ -267,12 +268,15 @@ impl Library {
         let (path, expected) = match named.filter(|_| !is_toml(name)) {
             Some(path) => (path, Some(name)),
             None if self.is_shipped(name) => return self.load_shipped(name, registry),
-            None if is_toml(name) || Path::new(name).is_file() => (PathBuf::from(name), None),
+            None if is_toml(name) || is_path(name) => (PathBuf::from(name), None),
             None => return Err(no_scenario(name, &self.names_with_shipped()?, registry)),
         };
-        let source = containers::translated(&path, Use::Alone).unwrap_or_else(|| Ok(Source::open(&path)?))?;
+        let (source, file) = match containers::translated(Path::new(""), &path, Use::Alone).transpose()? {
+            Some(Translated { source, file }) => (source, file),
+            None => (Source::open(&path)?, path.display().to_string()),
+        };
+        let path = PathBuf::from(&file);
         if is_plan(&source) {
-            let file = path.display();
             return Err(UsageError::new(format!(
                 "`{file}` is a saved plan, not a scenario; run it with `replay {file}`"
             )));
@@ -293,6 +297,7 @@ impl Library {
         Ok(Loaded {
             folder: path.with_file_name(""),
             neighbors,
+            file: Some(file),
             ..Loaded::new(scenario, called, Some(source), registry)
         })
     }
@@ -321,6 +326,11 @@ impl Library {
 /// Whether nothing has this path, not even a broken link.
 fn is_missing(path: &Path) -> bool {
     path.symlink_metadata().is_err_and(|error| error.kind() == std::io::ErrorKind::NotFound)
+}
+
+/// Whether the word is the path of a file, or a list of Compose files.
+pub(crate) fn is_path(word: &str) -> bool {
+    Path::new(word).is_file() || containers::listed(word).is_some()
 }
 
 /// Whether the word is a pattern such as `raft/bug-*`.

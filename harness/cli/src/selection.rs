@@ -11,7 +11,7 @@ use stormglass_plan::scenario::Scenario;
 
 use crate::app::App;
 use crate::exit::UsageError;
-use crate::library::{LeftOut, is_pattern, is_toml, no_scenario};
+use crate::library::{LeftOut, is_path, is_pattern, is_toml, no_scenario};
 use crate::output::notice;
 
 impl App {
@@ -64,7 +64,7 @@ impl App {
     /// The files that the words would match if they were scenarios; all such files if there are no words.
     pub(crate) fn left_out(&self, words: &[String]) -> Vec<LeftOut> {
         // The path of a file selects nothing else, so the folder need not be read.
-        if !words.is_empty() && words.iter().all(|word| Path::new(word).is_file()) {
+        if !words.is_empty() && words.iter().all(|word| is_path(word)) {
             return Vec::new();
         }
         let relative = |word: &String| {
@@ -117,7 +117,7 @@ impl App {
     /// # Errors
     /// If there are none.
     pub(crate) fn select(&self, word: &str) -> Result<Vec<String>, UsageError> {
-        let is_file = Path::new(word).is_file();
+        let is_file = is_path(word);
         let own = match self.library.own_names() {
             _ if is_toml(word) => return Ok(vec![word.to_owned()]),
             Err(_) if is_file => return Ok(vec![word.to_owned()]),
@@ -128,7 +128,7 @@ impl App {
 
     /// As [`App::select`], but shipped scenarios also match next to those of the user.
     pub(crate) fn select_with_shipped(&self, word: &str) -> Result<Vec<String>, UsageError> {
-        if is_toml(word) || Path::new(word).is_file() {
+        if is_toml(word) || is_path(word) {
             return self.select(word);
         }
         let names = self.library.names_with_shipped()?;
@@ -152,7 +152,7 @@ impl App {
         if word.starts_with('*') {
             chosen.retain(|name| !self.library.is_skipped(name));
         }
-        if chosen.is_empty() && Path::new(word).is_file() {
+        if chosen.is_empty() && is_path(word) {
             chosen.push(word.to_owned());
         }
         if chosen.is_empty() && self.registry.get(word).is_some() {

@@ -10,6 +10,8 @@ use stormglass_plan::problem::Problem;
 use stormglass_plan::scenario::Scenario;
 use toml::Table;
 
+pub(crate) use bases::Extends;
+
 use crate::diagnostic::{Diagnostic, Diagnostics};
 use crate::overrides::Override;
 use crate::source::Source;

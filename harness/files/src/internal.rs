@@ -2,6 +2,7 @@
 //!
 //! These facts follow from a file alone. They serve code that runs without a registry of systems, or before a scenario is loaded.
 
+pub mod compose_files;
 pub mod variables;
 
 use stormglass_plan::boot;

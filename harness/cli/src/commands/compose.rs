@@ -1,9 +1,10 @@
 //! `compose`: prints the scenario that a Compose file becomes.
 
 use std::io::Write;
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
 
 use clap::Args;
+use stormglass_compose::internal::Files;
 use stormglass_files::internal::variables::{self, Reference};
 use toml::Table;
 
@@ -17,20 +18,22 @@ use crate::output::print;
 /// Other commands take the Compose file itself, and a scenario can extend it. This shows what they see, and needs no image.
 #[derive(Debug, Args)]
 pub(crate) struct Compose {
-    /// A file whose name ends with .yaml or .yml
-    #[arg(default_value = "compose.yaml")]
-    file: PathBuf,
+    /// A file whose name ends with .yaml or .yml [default: the files that Compose would read]
+    file: Option<PathBuf>,
 }
 
 impl Compose {
     pub(crate) fn execute(&self, app: &App, out: &mut dyn Write) -> Result<ExitStatus, UsageError> {
-        let other = || {
-            Err(UsageError::new(format!(
-                "the name of a Compose file ends with .yaml or .yml, and `{}` does not",
-                self.file.display()
-            )))
+        let translated = match &self.file {
+            None => containers::translate(&Files::Found, Use::Alone),
+            Some(file) => containers::translated(Path::new(""), file, Use::Alone).unwrap_or_else(|| {
+                Err(UsageError::new(format!(
+                    "the name of a Compose file ends with .yaml or .yml, and `{}` does not",
+                    file.display()
+                )))
+            }),
         };
-        let source = containers::translated(&self.file, Use::Alone).unwrap_or_else(other)?;
+        let source = translated?.source;
         source.scenario(&app.registry.names())?;
         print(out, without_secrets(&source.text).trim_end())?;
         Ok(ExitStatus::Ok)

@@ -25,6 +25,8 @@ pub struct Loaded {
     /// Paths in the scenario are relative to this folder.
     pub folder: PathBuf,
     pub(crate) source: Option<Composed>,
+    /// The path of its file, or of the first of its Compose files.
+    pub(super) file: Option<String>,
     pub(super) neighbors: Neighbors,
     /// For a shipped scenario, the files that contain its rules, and its name there.
     pub(super) shipped: Option<(Shipped, String)>,
@@ -43,12 +45,21 @@ impl Loaded {
         let migrations = registry.get(&scenario.system).map(Subject::migrations).unwrap_or_default();
         let warnings = migrations.apply_to_scenario(&mut scenario);
         let neighbors = Neighbors::Folder(PathBuf::new());
-        Loaded { scenario, called, folder: PathBuf::new(), source, neighbors, shipped: None, warnings }
+        Loaded {
+            scenario,
+            called,
+            folder: PathBuf::new(),
+            source,
+            file: None,
+            neighbors,
+            shipped: None,
+            warnings,
+        }
     }
 
     /// The path of its file, if it has one.
     pub(crate) fn file(&self) -> Option<&str> {
-        self.source.as_ref().filter(|_| self.shipped.is_none()).map(Composed::file)
+        self.file.as_deref()
     }
 
     /// Runs it on this engine instead of its own.
@@ -65,7 +76,7 @@ impl Loaded {
         if let Some(alerts) = &mut self.scenario.alerts {
             alerts.rules = file.display().to_string();
             // Errors must not point to the rules that the file of the scenario names.
-            (self.folder, self.source, self.shipped) = (PathBuf::new(), None, None);
+            (self.folder, self.source, self.file, self.shipped) = (PathBuf::new(), None, None, None);
         }
     }
 
@@ -101,6 +112,7 @@ impl Loaded {
         let called = self.called.clone() + &options.collect::<String>();
         Ok(Loaded {
             folder: self.folder.clone(),
+            file: self.file.clone(),
             neighbors: self.neighbors.clone(),
             shipped: self.shipped.clone().filter(|_| !has_own_rules),
             ..Loaded::new(scenario, called, Some(source), registry)

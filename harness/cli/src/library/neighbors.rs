@@ -47,9 +47,9 @@ impl Neighbors {
     ) -> Result<Source, String> {
         match self {
             Neighbors::Folder(folder)
-                if let Some(translated) = containers::translated(&folder.join(path), purpose) =>
+                if let Some(translated) = containers::translated(folder, path.as_ref(), purpose) =>
             {
-                translated.map_err(|error| {
+                translated.map(|it| it.source).map_err(|error| {
                     fail(error);
                     "it is invalid".to_owned()
                 })

@@ -1,14 +1,28 @@
 //! The keys `extends` and `without`.
 
+use schemars::JsonSchema;
+use serde::Deserialize;
 use stormglass_plan::problem::{Part, Problem, nearest};
 use toml::{Table, Value};
 
 use super::{Reader, sibling};
 use crate::diagnostic::Diagnostics;
+use crate::internal::compose_files;
 use crate::source::{Source, Step, steps};
 
 /// The keys that a scenario does not take from its base.
 const NOT_INHERITED: [&str; 5] = ["name", "about", "expect", "known", "promises"];
+
+/// The value of `extends`.
+#[derive(Deserialize, JsonSchema)]
+#[serde(untagged)]
+#[schemars(inline)]
+pub(crate) enum Extends {
+    /// A scenario or a Compose file.
+    One(String),
+    /// Compose files, of which later ones override earlier ones.
+    Compose(Vec<String>),
+}
 
 /// A scenario file in a chain of bases.
 pub(super) struct Layer {
@@ -33,7 +47,13 @@ pub(super) fn chain(own: Source, read: Reader<'_>) -> Result<Vec<Layer>, Diagnos
         }
         chain.push(Layer { source: source.clone(), path: path.clone(), table, without });
         let Some(name) = extends else { return Ok(chain) };
-        path = sibling(&path, &name);
+        path = match compose_files::split(&name) {
+            Some(files) => {
+                let files = Vec::from_iter(files.into_iter().map(|file| sibling(&path, file)));
+                compose_files::joined(&files).map_err(|why| source.diagnose(&Problem::new("extends", why)))?
+            }
+            None => sibling(&path, &name),
+        };
         let base = read(&path).map_err(|reason| {
             let problem = Problem::new("extends", format!("the base `{name}` cannot be read: {reason}"));
             source.diagnose(&problem.help("name a scenario file in the same folder, such as `storm.toml`"))
@@ -56,6 +76,13 @@ fn take_keys(table: &mut Table) -> Result<(Option<String>, Vec<String>), Problem
     let extends = table.remove("extends").map(Value::try_into).transpose().map_err(|_| {
         Problem::new("extends", "this is not the name of a file").expected("a text such as \"storm.toml\"")
     })?;
+    let extends = match extends {
+        None => None,
+        Some(Extends::One(name)) => Some(name),
+        Some(Extends::Compose(files)) => Some(compose_files::joined(&files).map_err(|why| {
+            Problem::new("extends", why).help("a list has Compose files; name a scenario file without a list")
+        })?),
+    };
     let without = table.remove("without").map(Value::try_into).transpose().map_err(|_| {
         Problem::new("without", "this is not a list of keys").expected("a list such as [\"nemesis\"]")
     })?;

@@ -21,6 +21,7 @@ use stormglass_plan::workload::{Bank, Kv, Lock, Requests, Workload};
 use toml::{Table, Value};
 
 use super::{Written, present};
+use crate::composed::Extends;
 use crate::programs::{
     self, AddsAndReads, Calls, Client, Commands, ListAppend, Logs, Program, Queue, Registers, Script,
 };
@@ -109,8 +110,8 @@ pub(crate) struct Document {
     /// For the system `programs`: a command that drives the faults. Drawn faults then happen only in the storms that it asks for.
     script: Option<Written<Script>>,
     /// A scenario file in the same folder, from which this one takes all keys that it lacks, except `name`, `about` and `expect`. Tables are
-    /// merged key by key. All other values, also lists, are replaced.
-    extends: Option<String>,
+    /// merged key by key. All other values, also lists, are replaced. It can also be a Compose file, or a list of them as for `-f`.
+    extends: Option<Extends>,
     /// Keys of the base that this scenario does not take: `["nemesis", "program.etcd.never"]`.
     without: Option<Vec<String>>,
 }

@@ -6,6 +6,8 @@
 pub mod dotenv;
 pub mod expansion;
 pub mod words;
+mod budget;
+mod finder;
 mod reference;
 mod secrecy;
 mod values;
@@ -17,7 +19,9 @@ use stormglass_plan::problem::Problem;
 use stormglass_plan::scenario::Scenario;
 use toml::{Table, Value};
 
+pub use budget::{Budget, MOST_BYTES};
 use expansion::Variables;
+use finder::Finder;
 pub(crate) use reference::is_reference;
 pub use reference::{EnvFile, Form, Reference, Sources};
 use values::Values;
@@ -75,8 +79,26 @@ pub fn adopt(
     secret_files: Vec<String>,
 ) -> Result<(), Problem> {
     let mut values = Values::new(environment);
-    values.note_secrets_in(&params.to_string(), project).map_err(|why| Problem::new("", why))?;
+    values.note_secrets_in(&all_texts(params), project).map_err(|why| Problem::new("", why))?;
     resolve_with(params, Origins { secret_files, ..Origins::default() }, values)
+}
+
+/// The keys and texts in a table, each on a line. Writing it as TOML would take quadratic time in the number of references.
+fn all_texts(table: &Table) -> String {
+    let (mut text, mut open) = (String::new(), Vec::from_iter(table.values()));
+    while let Some(value) = open.pop() {
+        match value {
+            Value::String(own) => text.extend([own, "\n"]),
+            Value::Array(items) => open.extend(items),
+            Value::Table(inner) if is_reference(value) => open.extend(inner.get("value")),
+            Value::Table(inner) => {
+                text.extend(inner.keys().flat_map(|key| [key, "\n"]));
+                open.extend(inner.values());
+            }
+            _ => {}
+        }
+    }
+    text
 }
 
 fn resolve_with(params: &mut Table, mut origins: Origins, mut values: Values) -> Result<(), Problem> {
@@ -144,6 +166,7 @@ pub fn conceal(params: &mut Table, chosen: &dyn Fn(&Reference) -> bool) {
             *value = reference.into();
         }
     }
+    let secrets = Finder::new(secrets.iter().map(|secret| (secret.text(), secret)));
     each_setting(params, &mut |_, value| {
         if let Some(reference) = value.as_str().and_then(|text| Reference::around(&secrets, text)) {
             *value = reference.into();

@@ -1,67 +1,94 @@
-//! Brings the keys of a service that have several forms into the long one, and merges services.
+//! Brings the keys of a service that have several forms into the long one.
 //!
-//! What Compose merges by a name or a target becomes a mapping with that key. So one rule merges all: mappings by their keys, lists by appending.
+//! What Compose merges by a name or a target becomes a mapping with that key, and what it replaces as a whole gets the tag `!override`.
 
+use std::collections::BTreeMap;
 use std::path::Path;
 
+use crate::merging::merge;
 use crate::node::{Node, Result, Tag, Value, cleaned};
-use crate::yaml::as_variable;
-
-/// These lists replace earlier ones.
-const REPLACED: [&str; 3] = ["command", "entrypoint", "test"];
+use crate::scalars::as_variable;
 
 pub(crate) fn lengthen(service: &mut Node) -> Result<()> {
     service.entries()?;
-    let Value::Map(entries) = &mut service.value else { return Ok(()) };
-    for (key, node) in entries.iter_mut().filter(|(_, node)| !node.is_null()) {
+    let tests = service.entries_of_mut("healthcheck").iter_mut().filter(|(key, _)| key.name() == "test");
+    tests.for_each(|(_, test)| test.tag = Some(Tag::Override));
+    service.entries_of_mut("ulimits").iter_mut().for_each(|(_, limit)| limit.tag = Some(Tag::Override));
+    for (key, node) in service.entries_mut() {
         *node = match key.name() {
-            "environment" => variables(node)?,
+            "command" | "entrypoint" => replacing(node.clone()),
+            _ if node.is_null() => continue,
+            "environment" | "sysctls" => variables(node)?,
             "build" => build(node)?,
-            "depends_on" | "networks" => {
-                keyed(node, |name| Ok((name.text()?.to_owned(), name.with(Value::Null))))?
-            }
+            "depends_on" => keyed(node, |name| {
+                let defaults = [("condition", "service_started"), ("required", "true")];
+                Ok((
+                    name.text()?.to_owned(),
+                    name.with_entries(defaults.map(|(key, it)| (key, name.with_text(it)))),
+                ))
+            })?,
+            "networks" => keyed(node, |name| Ok((name.text()?.to_owned(), name.with(Value::Null))))?,
             "env_file" | "tmpfs" if node.as_text().is_some() => node.with(Value::List(vec![node.clone()])),
             "volumes" => keyed(&node.with(Value::List(node.items()?.to_vec())), volume)?,
             "secrets" => keyed(node, |it| grant(it, "/run/secrets"))?,
             "configs" => keyed(node, |it| grant(it, "/"))?,
-            "extra_hosts" => keyed(node, |it| {
-                let (name, address) = it
-                    .text()?
-                    .split_once('=')
-                    .or(it.name().split_once(':'))
-                    .ok_or_else(|| it.error("this must be `NAME=ADDRESS`"))?;
-                Ok((name.to_owned(), it.with_text(address)))
-            })?,
+            "extra_hosts" => hosts(node)?,
             _ => continue,
         };
     }
     Ok(())
 }
 
-/// A mapping with an entry for each item of a list. The last item with a key counts.
+fn replacing(node: Node) -> Node {
+    Node { tag: Some(Tag::Override), ..node }
+}
+
+/// A mapping with an entry for each item of a list. Items with the same key are merged.
 fn keyed(node: &Node, entry: impl Fn(&Node) -> Result<(String, Node)>) -> Result<Node> {
     let Value::List(items) = &node.value else { return node.entries().map(|_| node.clone()) };
-    let mut entries: Vec<(Node, Node)> = Vec::new();
+    let (mut entries, mut places) = (Vec::<(Node, Node)>::new(), BTreeMap::new());
     for item in items {
         let (key, value) = entry(item)?;
-        entries.retain(|(old, _)| old.name() != key);
-        entries.push((item.with_text(key), value));
+        let place = *places.entry(key.clone()).or_insert(entries.len());
+        match entries.get_mut(place) {
+            Some((_, earlier)) => merge(earlier, value),
+            None => entries.push((item.with_text(key), value)),
+        }
     }
     Ok(node.with(Value::Map(entries)))
 }
 
+/// The same for items such as `NAME=value`.
+fn assignments(node: &Node, entry: impl Fn(&Node) -> Result<(String, Node)>) -> Result<Node> {
+    let is_list = matches!(node.value, Value::List(_));
+    Ok(Node { tag: Some(Tag::Assignments), is_list, ..keyed(node, entry)? })
+}
+
+/// Each name has a list of addresses.
+fn hosts(node: &Node) -> Result<Node> {
+    let mut map = assignments(node, |item| {
+        let parts = item.text()?.split_once('=').or(item.name().split_once(':'));
+        let (name, address) = parts.ok_or_else(|| item.error("this must be `NAME=ADDRESS`"))?;
+        Ok((name.to_owned(), item.with(Value::List(vec![item.with_text(address)]))))
+    })?;
+    for (_, address) in map.entries_mut().iter_mut().filter(|(_, it)| it.as_text().is_some()) {
+        *address = address.with(Value::List(vec![address.clone()]));
+    }
+    Ok(map)
+}
+
 /// A name without a value has null, and takes that of the environment.
 fn variables(node: &Node) -> Result<Node> {
-    let mut map = keyed(node, |item| {
-        Ok(item
-            .text()?
-            .split_once('=')
-            .map_or((item.name().to_owned(), item.with(Value::Null)), |(name, value)| {
-                (name.to_owned(), item.with_text(value))
-            }))
+    let mut map = assignments(node, |item| {
+        let (name, value) = match item.text()?.split_once('=') {
+            Some((name, value)) => (name, item.with_text(value)),
+            None => (item.name(), item.with(Value::Null)),
+        };
+        Ok((name.to_owned(), replacing(value)))
     })?;
-    if let Value::Map(entries) = &mut map.value {
-        for (_, value) in entries.iter_mut().filter(|(_, value)| !value.is_null()) {
+    for (_, value) in map.entries_mut() {
+        value.tag = Some(Tag::Override);
+        if !value.is_null() {
             value.value = Value::Text(as_variable(value)?);
         }
     }
@@ -109,7 +136,7 @@ fn volume(item: &Node) -> Result<(String, Node)> {
         .text_of("target")?
         .filter(|it| !it.is_empty())
         .ok_or_else(|| item.error("the volume has no target"))?;
-    Ok((in_container("/", target), Node { tag: Some(Tag::Override), ..long }))
+    Ok((in_container("/", target), replacing(long)))
 }
 
 /// An item of `secrets` or `configs`.
@@ -117,44 +144,9 @@ fn grant(item: &Node, folder: &str) -> Result<(String, Node)> {
     let long =
         if item.as_text().is_some() { item.with_entries([("source", item.clone())]) } else { item.clone() };
     let source = long.text_of("source")?.ok_or_else(|| item.error("this has no `source`"))?;
-    Ok((
-        in_container(folder, long.text_of("target")?.unwrap_or(source)),
-        Node { tag: Some(Tag::Override), ..long },
-    ))
+    Ok((in_container(folder, long.text_of("target")?.unwrap_or(source)), replacing(long)))
 }
 
 pub(crate) fn in_container(folder: &str, path: &str) -> String {
     cleaned(&Path::new(folder).join(path)).display().to_string()
-}
-
-/// Puts `over` on top of `base`.
-pub(crate) fn merge(base: &mut Node, mut over: Node) {
-    match (&mut base.value, &mut over.value) {
-        (Value::Map(old), Value::Map(new)) if over.tag != Some(Tag::Override) => {
-            for (key, value) in new.drain(..) {
-                match old.iter().position(|(own, _)| own.name() == key.name()) {
-                    Some(index)
-                        if value.tag == Some(Tag::Reset)
-                            || REPLACED.contains(&key.name())
-                                && value.entries().map_or(true, <[_]>::is_empty) =>
-                    {
-                        old[index].1 = value;
-                    }
-                    Some(index) => merge(&mut old[index].1, value),
-                    None => old.push((key, value)),
-                }
-            }
-        }
-        (Value::List(old), Value::List(new)) if over.tag != Some(Tag::Override) => old.append(new),
-        (Value::Map(_) | Value::List(_), Value::Null) if over.tag.is_none() => {}
-        _ => *base = over,
-    }
-}
-
-/// Removes what has the tag `!reset`, after all files are merged.
-pub(crate) fn drop_resets(node: &mut Node) {
-    if let Value::Map(entries) = &mut node.value {
-        entries.retain(|(_, value)| value.tag != Some(Tag::Reset));
-        entries.iter_mut().for_each(|(_, value)| drop_resets(value));
-    }
 }

@@ -1,8 +1,9 @@
 //! The volumes, secrets and configs of services, and which of them several nodes share.
 
 use std::collections::BTreeMap;
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
 
+use stormglass_files::internal::variables::dotenv::NULL_DEVICE;
 use stormglass_files::internal::variables::{Form, Reference};
 use toml::Table;
 
@@ -10,7 +11,7 @@ use crate::forms::in_container;
 use crate::keys::{self, Notes};
 use crate::node::{Node, Result, portable};
 use crate::project::Project;
-use crate::variables::{Scope, verbatim};
+use crate::variables::verbatim;
 
 /// With these, a run would depend on the computer.
 const TIME_ZONES: [&str; 2] = ["/etc/localtime", "/etc/timezone"];
@@ -22,6 +23,10 @@ pub(crate) enum Origin {
     Named(String),
     Real(PathBuf),
     Memory,
+    /// A volume of the type tmpfs, with its name.
+    NamedMemory(String),
+    /// `/dev/null`, with which a project hides a file.
+    Null,
 }
 
 #[derive(Clone)]
@@ -78,6 +83,10 @@ pub(crate) fn of_service(name: &str, service: &Node, project: &Project, notes: &
 
 fn real(source: &Node, volume: &Node, notes: &mut Notes) -> Result<Origin> {
     let path = source.path()?;
+    if path == Path::new(NULL_DEVICE) {
+        notes.add(format!("a mount of {NULL_DEVICE} is an empty file, which keeps what is written to it"));
+        return Ok(Origin::Null);
+    }
     if ["/proc", "/sys", "/dev"].iter().any(|own| path.starts_with(own)) || path.parent().is_none() {
         return Err(keys::refusal(source, "mounting the processes, devices or root of the computer"));
     }
@@ -97,8 +106,9 @@ fn real(source: &Node, volume: &Node, notes: &mut Notes) -> Result<Origin> {
 fn named(source: &Node, project: &Project, notes: &mut Notes) -> Result<Origin> {
     let volume = project.declared("volumes", source)?;
     keys::check(volume, &keys::VOLUME, "volumes.", notes)?;
+    let name = volume.text_of("name")?.unwrap_or(source.name()).to_owned();
     match volume.get("driver_opts") {
-        Some(options) if options.text_of("type")? == Some("tmpfs") => return Ok(Origin::Memory),
+        Some(options) if options.text_of("type")? == Some("tmpfs") => return Ok(Origin::NamedMemory(name)),
         Some(options)
             if options.text_of("o")?.is_some_and(|it| it.contains("bind"))
                 && let Some(device) = options.get("device") =>
@@ -108,10 +118,11 @@ fn named(source: &Node, project: &Project, notes: &mut Notes) -> Result<Origin> 
         Some(_) => notes.add_idle("volumes.driver_opts".to_owned()),
         None => {}
     }
-    Ok(Origin::Named(volume.text_of("name")?.unwrap_or(source.name()).to_owned()))
+    Ok(Origin::Named(name))
 }
 
-/// Adds the secrets and configs that are files to `mounts`, and returns the others as the table `files`.
+/// Adds the secrets and configs that are files to `mounts`, and returns the others as the table `files`. The mounts of
+/// `/dev/null` move to that table too.
 pub(crate) fn add_granted(
     service: &Node,
     project: &Project,
@@ -130,9 +141,11 @@ pub(crate) fn add_granted(
                         let path = Some(file.path()?)
                             .filter(|it| it.exists())
                             .ok_or_else(|| file.error("there is no such file"))?;
+                        let origin =
+                            if path == Path::new(NULL_DEVICE) { Origin::Null } else { Origin::Real(path) };
                         mounts.insert(
                             target.name().to_owned(),
-                            Mount { origin: Origin::Real(path), is_read_only: true, is_empty: false },
+                            Mount { origin, is_read_only: true, is_empty: false },
                         );
                         grant
                             .get("mode")
@@ -141,15 +154,21 @@ pub(crate) fn add_granted(
                         continue;
                     }
                     (_, Some(name), _) => {
-                        let Scope { values, sources } = &project.variables;
-                        let value =
-                            values.get(name.text()?).ok_or_else(|| name.error("this variable is not set"))?;
+                        let variables = name.file.variables.as_ref().unwrap_or(&project.variables);
+                        let value = variables
+                            .get(name.text()?)
+                            .ok_or_else(|| name.error("this variable is not set"))?;
+                        let sources = &variables.sources;
+                        project.size.add(0, value.len(), grant)?;
                         match section {
                             "secrets" => Reference::to_secret(name.name(), value, sources).into(),
                             _ => Reference::to(name.name(), value, sources, Form::Verbatim).into(),
                         }
                     }
-                    (.., Some(content)) => content,
+                    (.., Some(content)) => {
+                        project.size.add(0, declared.text_of("content")?.map_or(0, str::len), grant)?;
+                        content
+                    }
                     _ => return Err(keys::refusal(grant, &format!("external {section}"))),
                 };
             let mode = |mode: &Node| {
@@ -159,19 +178,18 @@ pub(crate) fn add_granted(
                 )
                 .map_err(|_| mode.error("this must be a mode such as 0440"))
             };
-            let entries = [
-                ("text", text),
-                ("placeholders", false.into()),
-                ("mode", grant.get("mode").map_or(Ok(0o444), mode)?.into()),
-            ];
-            files.insert(
-                target.name().to_owned(),
-                Table::from_iter(entries.map(|(key, value): (&str, toml::Value)| (key.to_owned(), value)))
-                    .into(),
-            );
+            files.insert(target.name().to_owned(), file(text, grant.get("mode").map_or(Ok(0o444), mode)?));
         }
     }
+    let hidden = mounts.extract_if(.., |_, mount| mount.origin == Origin::Null);
+    files.extend(hidden.map(|(path, _)| (path, file("".into(), 0o666))));
     Ok(files)
+}
+
+/// An entry of `files`.
+fn file(text: toml::Value, mode: i64) -> toml::Value {
+    let entries = [("text", text), ("placeholders", false.into()), ("mode", mode.into())];
+    Table::from_iter(entries.map(|(key, value)| (key.to_owned(), value))).into()
 }
 
 /// The real files of the secrets of a project.
@@ -197,7 +215,9 @@ impl Users {
     pub(crate) fn table(&self, mount: &Mount, notes: &mut Notes) -> Table {
         let (count, is_written) = self.0.get(&mount.origin).copied().unwrap_or_default();
         let (from, shared) = match &mount.origin {
-            Origin::Anonymous(name) | Origin::Named(name) => (None, (count > 1).then(|| name.clone())),
+            Origin::Anonymous(name) | Origin::Named(name) | Origin::NamedMemory(name) => {
+                (None, (count > 1).then(|| name.clone()))
+            }
             Origin::Real(path) => {
                 let is_around = |other: &&Origin| matches!(other, Origin::Real(outer) if outer != path && path.starts_with(outer));
                 if let Some(Origin::Real(outer)) = self.0.keys().find(is_around).filter(|_| !path.exists()) {
@@ -212,14 +232,13 @@ impl Users {
                     (count > 1 && is_written && !path.is_file()).then(|| portable(path)),
                 )
             }
-            Origin::Memory => (None, None),
+            Origin::Memory | Origin::Null => (None, None),
         };
         let is_empty = from.is_none() && (mount.is_empty || matches!(mount.origin, Origin::Real(_)));
-        let flags = [
-            ("empty", is_empty),
-            ("memory", mount.origin == Origin::Memory),
-            ("read-only", mount.is_read_only),
-        ];
+        // A shared volume is on no disk either.
+        let is_in_memory =
+            shared.is_none() && matches!(mount.origin, Origin::Memory | Origin::NamedMemory(_));
+        let flags = [("empty", is_empty), ("memory", is_in_memory), ("read-only", mount.is_read_only)];
         let texts = [("from", from), ("shared", shared)]
             .into_iter()
             .filter_map(|(key, text)| Some((key.to_owned(), text?.into())));

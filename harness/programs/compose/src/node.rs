@@ -7,18 +7,24 @@ use stormglass_files::internal::variables::Sources;
 use stormglass_files::{Diagnostics, Source};
 use stormglass_plan::problem::Problem;
 
+use crate::variables::Scope;
+
 pub(crate) type Result<T> = std::result::Result<T, Diagnostics>;
 
 pub(crate) struct File {
     pub(crate) source: Source,
     /// Where its relative paths begin.
     pub(crate) folder: PathBuf,
+    /// The variables of a file in `include`.
+    pub(crate) variables: Option<Rc<Scope>>,
 }
 
 #[derive(Clone)]
 pub(crate) struct Node {
     pub(crate) value: Value,
     pub(crate) tag: Option<Tag>,
+    /// Whether Compose has a list in the place of this mapping.
+    pub(crate) is_list: bool,
     pub(crate) file: Rc<File>,
     /// The line from 1, and the character in it from 0.
     pub(crate) place: (usize, usize),
@@ -49,16 +55,23 @@ pub(crate) enum Value {
 pub(crate) enum Tag {
     Reset,
     Override,
+    /// No file has this tag. It marks a mapping such as `environment`, which Compose turns into a list when it merges two.
+    Assignments,
 }
 
 impl Node {
+    /// A null at this place.
+    pub(crate) const fn new(file: Rc<File>, place: (usize, usize)) -> Node {
+        Node { value: Value::Null, tag: None, is_list: false, file, place, origin: None }
+    }
+
     /// Another value at the same place.
     pub(crate) fn with(&self, value: Value) -> Node {
-        Node { value, tag: self.tag, file: self.file.clone(), place: self.place, origin: self.origin.clone() }
+        Node { value, origin: self.origin.clone(), ..Node::new(self.file.clone(), self.place) }
     }
 
     pub(crate) fn with_text(&self, text: impl Into<String>) -> Node {
-        Node { tag: None, ..self.with(Value::Text(text.into())) }
+        self.with(Value::Text(text.into()))
     }
 
     pub(crate) fn with_entries<'k>(&self, entries: impl IntoIterator<Item = (&'k str, Node)>) -> Node {
@@ -148,6 +161,16 @@ impl Node {
 
     pub(crate) fn entries_of(&self, key: &str) -> Result<&[(Node, Node)]> {
         self.get(key).map_or(Ok(&[]), Node::entries)
+    }
+
+    /// Empty if this is no mapping.
+    pub(crate) fn entries_mut(&mut self) -> &mut [(Node, Node)] {
+        if let Value::Map(entries) = &mut self.value { entries } else { &mut [] }
+    }
+
+    pub(crate) fn entries_of_mut(&mut self, key: &str) -> &mut [(Node, Node)] {
+        let entry = self.entries_mut().iter_mut().find(|(own, _)| own.name() == key);
+        entry.map(|(_, value)| value.entries_mut()).unwrap_or_default()
     }
 
     pub(crate) fn take(&mut self, key: &str) -> Option<Node> {

@@ -2,15 +2,15 @@
 
 use std::path::Path;
 
-use stormglass_files::internal::variables::expansion::Variables;
-use stormglass_files::internal::variables::{EnvFile, Form, Reference, dotenv, words};
+use stormglass_files::internal::variables::{Form, words};
 use toml::{Table, Value};
 
+use crate::environment::{self, value_of};
 use crate::keys::{self, Notes};
 use crate::life;
 use crate::node::{Node, Result, cleaned, portable};
-use crate::project::{self, Project};
-use crate::variables::{Scope, setting, verbatim};
+use crate::project::Project;
+use crate::variables::{setting, verbatim};
 
 pub(crate) fn set(table: &mut Table, key: &str, value: Option<impl Into<Value>>) {
     let is_empty = |value: &Value| value.as_table().is_some_and(Table::is_empty) && key != "health";
@@ -44,7 +44,7 @@ pub(crate) fn group(name: &Node, service: &Node, project: &Project, notes: &mut 
     for key in ["command", "entrypoint"] {
         set(&mut group, key, service.get(key).map(|it| command(it, notes)).transpose()?);
     }
-    set(&mut group, "env", Some(environment(service, project, notes)?));
+    set(&mut group, "env", Some(environment::of_service(service, project, notes)?));
     set(&mut group, "folder", nonempty("working_dir")?.and(verbatim(service, "working_dir")?));
     set(&mut group, "user", nonempty("user")?.and(verbatim(service, "user")?));
     set(
@@ -89,17 +89,6 @@ fn build(node: &Node, project: &Project, notes: &mut Notes) -> Result<Table> {
     Ok(table)
 }
 
-/// A variable without a value takes that of the environment.
-fn value_of(name: &Node, value: &Node, project: &Project, form: Form) -> Result<Option<Value>> {
-    let Scope { values, sources } = &project.variables;
-    match value.as_text() {
-        Some(_) => setting(value, form).map(Some),
-        None => {
-            Ok(values.get(name.name()).map(|value| Reference::to(name.name(), value, sources, form).into()))
-        }
-    }
-}
-
 fn words_of(words: &[Node]) -> Result<Vec<Value>> {
     words.iter().map(|word| setting(word, Form::Escaped)).collect()
 }
@@ -117,41 +106,6 @@ fn command(node: &Node, notes: &mut Notes) -> Result<Value> {
         ));
     }
     setting(node, Form::Words)
-}
-
-fn environment(service: &Node, project: &Project, notes: &mut Notes) -> Result<Table> {
-    let (mut all, Scope { values: mut outer, mut sources }) = (Variables::new(), project.variables.clone());
-    let own = service.entries_of("environment")?;
-    for (name, value) in own {
-        outer.extend(
-            value
-                .as_text()
-                .filter(|_| !project.variables.values.contains_key(name.name()))
-                .map(|value| (name.name().to_owned(), value.to_owned())),
-        );
-    }
-    for item in service.items_of("env_file")? {
-        if item.as_text().is_none() {
-            keys::check(item, &keys::ENV_FILE, "env_file.", notes)?;
-        }
-        let path = item.get("path").unwrap_or(item).path()?;
-        if path.exists() || item.get("required").map_or(Ok(true), Node::flag)? {
-            let is_raw = item.text_of("format")? == Some("raw");
-            dotenv::read(&project::open(&path, Some(item))?, is_raw, &outer, &mut all, &mut notes.unset)?;
-            sources.env_files.push(EnvFile { path: portable(&path), raw: is_raw });
-        }
-    }
-    let reference = |(name, value): (&String, &String)| {
-        (name.clone(), Reference::to(name, value, &sources, Form::Escaped).into())
-    };
-    let mut all: Table = all.iter().map(reference).collect();
-    for (name, value) in own {
-        match value_of(name, value, project, Form::Escaped)? {
-            Some(value) => all.insert(name.name().to_owned(), value),
-            None => all.remove(name.name()),
-        };
-    }
-    Ok(all)
 }
 
 fn health(node: &Node, notes: &mut Notes) -> Result<Table> {

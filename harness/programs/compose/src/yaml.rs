@@ -3,92 +3,96 @@
 use std::collections::BTreeMap;
 use std::rc::Rc;
 
-use yaml_rust2::parser::{self, Event, Parser};
-use yaml_rust2::scanner::{Marker, TScalarStyle};
+use granit_parser::{Event, Marker, Parser, StrInput};
 
+use crate::dialect::{parser, repaired};
+use crate::merging::Resets;
 use crate::node::{File, Node, Result, Tag, Value};
+use crate::size::Size;
 
-/// With aliases, a short text can stand for any number of values.
-const MOST_VALUES: usize = 200_000;
-const MOST_BYTES: usize = 64 << 20;
 const DEEPEST: usize = 64;
 
 struct Reader<'t> {
-    parser: Parser<std::str::Chars<'t>>,
+    parser: Parser<'t, StrInput<'t>>,
     file: &'t Rc<File>,
-    /// Each one with its number of values and bytes.
-    anchors: BTreeMap<usize, (Node, [usize; 2])>,
-    size: [usize; 2],
+    anchors: BTreeMap<usize, Node>,
+    size: &'t Size,
 }
 
 /// The documents of a file.
-pub(crate) fn documents(file: &Rc<File>) -> Result<Vec<Node>> {
-    let parser = Parser::new_from_str(&file.source.text);
+pub(crate) fn documents(file: &Rc<File>, size: &Size) -> Result<Vec<Node>> {
+    let text = repaired(&file.source.text);
     let (mut reader, mut documents) =
-        (Reader { parser, file, anchors: BTreeMap::new(), size: [0; 2] }, Vec::new());
+        (Reader { parser: parser(&text), file, anchors: BTreeMap::new(), size }, Vec::new());
     loop {
         match reader.next()? {
-            (Event::StreamEnd, _) => return Ok(documents),
-            (Event::StreamStart | Event::DocumentStart | Event::DocumentEnd, _) => {}
+            (Event::StreamEnd { .. }, _) => return Ok(documents),
+            (Event::StreamStart { .. } | Event::DocumentStart { .. } | Event::DocumentEnd { .. }, _) => {}
             first => documents.push(reader.node(first, 0)?),
         }
     }
 }
 
-impl Reader<'_> {
-    fn at(&self, mark: &Marker, value: Value) -> Node {
-        Node { value, tag: None, file: self.file.clone(), place: (mark.line(), mark.col()), origin: None }
+impl<'t> Reader<'t> {
+    fn at(&self, mark: &Marker) -> Node {
+        Node::new(self.file.clone(), (mark.line(), mark.col()))
     }
 
-    fn next(&mut self) -> Result<(Event, Marker)> {
-        self.parser.next_token().map_err(|error| {
-            self.at(error.marker(), Value::Null).error(format!("this is not valid YAML: {}", error.info()))
-        })
-    }
-
-    fn grow(&mut self, [values, bytes]: [usize; 2], depth: usize, mark: &Marker) -> Result<()> {
-        self.size = [self.size[0] + values, self.size[1] + bytes];
-        if self.size[0] > MOST_VALUES || self.size[1] > MOST_BYTES || depth > DEEPEST {
-            let limits = format!("{MOST_VALUES} values, {} MiB or {DEEPEST} levels", MOST_BYTES >> 20);
-            return Err(self
-                .at(mark, Value::Null)
-                .error(format!("with its aliases, the file has more than {limits}")));
+    fn next(&mut self) -> Result<(Event<'t>, Marker)> {
+        match self.parser.next().expect("no event is read after the last one or after an error") {
+            Ok((event, span)) => Ok((event, span.start)),
+            Err(error) => {
+                Err(self.at(error.marker()).error(format!("this is not valid YAML: {}", error.info())))
+            }
         }
-        Ok(())
     }
 
-    fn node(&mut self, (event, mark): (Event, Marker), depth: usize) -> Result<Node> {
-        let before = self.size;
-        self.grow([1, 0], depth, &mark)?;
+    fn node(&mut self, (event, mark): (Event<'t>, Marker), depth: usize) -> Result<Node> {
+        let mut node = self.at(&mark);
+        let too_deep = || node.error(format!("with its aliases, the file has more than {DEEPEST} levels"));
         let (value, anchor, tag) = match event {
-            Event::Alias(anchor) => {
-                let unknown = || self.at(&mark, Value::Null).error("an alias cannot be inside of its anchor");
-                let (node, size) = self.anchors.get(&anchor).cloned().ok_or_else(unknown)?;
-                self.grow(size, depth + height(&node), &mark)?;
-                return Ok(node);
-            }
-            Event::Scalar(text, style, anchor, tag) => {
-                self.grow([0, text.len()], depth, &mark)?;
-                let is_plain =
-                    style == TScalarStyle::Plain && tag.as_ref().is_none_or(|tag| tag.suffix != "str");
-                let value = match &text[..] {
-                    "" | "~" | "null" | "Null" | "NULL" if is_plain => Value::Null,
-                    _ if is_plain => Value::Plain(text),
-                    _ => Value::Text(text),
+            _ if depth > DEEPEST => return Err(too_deep()),
+            Event::Alias { anchor_id, .. } => {
+                let inside = || node.error("an alias cannot be inside of its anchor");
+                let anchor = self.anchors.get(&anchor_id).ok_or_else(inside)?;
+                return if depth + height(anchor) > DEEPEST {
+                    Err(too_deep())
+                } else {
+                    self.size.copy(anchor, &node)
                 };
-                (value, anchor, tag)
             }
-            Event::SequenceStart(anchor, tag) => (self.list(depth)?, anchor, tag),
-            Event::MappingStart(anchor, tag) => (self.map(depth)?, anchor, tag),
-            _ => return Err(self.at(&mark, Value::Null).error("this is not valid YAML")),
+            Event::Scalar { value, style, anchor_id, tag, .. } => {
+                let is_typed = match tag.as_ref().map(|tag| tag.core_suffix().unwrap_or(tag.suffix())) {
+                    None => style.is_plain(),
+                    Some("binary") => return Err(node.error("`!!binary` is not supported; write the text")),
+                    Some(name) => ["null", "bool", "int", "float", "timestamp"].contains(&name),
+                };
+                let value = match &value[..] {
+                    "" | "~" | "null" | "Null" | "NULL" if is_typed => Value::Null,
+                    _ if is_typed => Value::Plain(value.into_owned()),
+                    _ if style.is_omitted() => Value::Text(String::new()),
+                    _ => Value::Text(value.into_owned()),
+                };
+                (value, anchor_id, tag)
+            }
+            Event::SequenceStart { anchor_id, tag, .. } => (self.list(depth)?, anchor_id, tag),
+            Event::MappingStart { anchor_id, tag, .. } => (self.map(depth)?, anchor_id, tag),
+            _ => return Err(node.error("this is not valid YAML")),
         };
-        let place = match &value {
-            Value::Map(entries) if let Some((key, _)) = entries.first() => key.place,
-            _ => (mark.line(), mark.col()),
-        };
-        let node = Node { tag: tag.as_ref().and_then(own_tag), place, ..self.at(&mark, value) };
+        if let Value::Map(entries) = &value
+            && let Some((key, _)) = entries.first()
+        {
+            node.place = key.place;
+        }
+        node.value = value;
+        node.tag = tag.and_then(|tag| match tag.suffix() {
+            "reset" => Some(Tag::Reset),
+            "override" => Some(Tag::Override),
+            _ => None,
+        });
+        self.size.add(1, 0, &node)?;
         if anchor != 0 {
-            self.anchors.insert(anchor, (node.clone(), [self.size[0] - before[0], self.size[1] - before[1]]));
+            self.anchors.insert(anchor, self.size.copy(&node, &node)?);
         }
         Ok(node)
     }
@@ -97,7 +101,7 @@ impl Reader<'_> {
         let mut items = Vec::new();
         loop {
             match self.next()? {
-                (Event::SequenceEnd, _) => return Ok(Value::List(items)),
+                (Event::SequenceEnd { .. }, _) => return Ok(Value::List(items)),
                 first => items.push(self.node(first, depth + 1)?),
             }
         }
@@ -107,7 +111,7 @@ impl Reader<'_> {
         let (mut entries, mut merged, mut lines) = (Vec::new(), Vec::new(), BTreeMap::new());
         loop {
             let key = match self.next()? {
-                (Event::MappingEnd, _) => break,
+                (Event::MappingEnd { .. }, _) => break,
                 first => self.node(first, depth + 1)?,
             };
             let first = self.next()?;
@@ -118,79 +122,35 @@ impl Reader<'_> {
             if let Some(line) = lines.insert(key.text()?.to_owned(), key.place.0) {
                 return Err(key.error(format!("the key `{}` is already in line {line}", key.name())));
             }
-            match (&key.value, &value.value) {
+            match (&key.value, &mut value.value) {
                 (Value::Plain(name), Value::List(maps)) if name == "<<" => {
-                    merged.extend(maps.iter().cloned());
+                    // In such a list, tags have no effect on earlier files in Compose.
+                    maps.iter_mut().for_each(|map| _ = Resets::take(map));
+                    merged.append(maps);
                 }
                 (Value::Plain(name), _) if name == "<<" => merged.push(value),
                 _ => entries.push((key, value)),
             }
         }
+        // Compose removes a key with `!reset` first, so it does not hide one that `<<` adds.
+        for (key, _) in entries.iter().filter(|(_, value)| value.tag == Some(Tag::Reset)) {
+            lines.remove(key.name());
+        }
         for map in &merged {
-            entries.extend(
-                map.entries()?
-                    .iter()
-                    .filter(|(key, _)| lines.insert(key.name().to_owned(), 0).is_none())
-                    .cloned(),
-            );
+            let is_new = |(key, value): &&(Node, Node)| {
+                value.tag == Some(Tag::Reset) || lines.insert(key.name().to_owned(), 0).is_none()
+            };
+            entries.extend(map.entries()?.iter().filter(is_new).cloned());
         }
         Ok(Value::Map(entries))
     }
 }
 
-fn own_tag(tag: &parser::Tag) -> Option<Tag> {
-    [("reset", Tag::Reset), ("override", Tag::Override)]
-        .into_iter()
-        .find(|(name, _)| tag.suffix == *name)
-        .map(|(_, own)| own)
-}
-
 fn height(node: &Node) -> usize {
-    let inner = node
-        .items()
-        .unwrap_or_default()
-        .iter()
-        .chain(node.entries().unwrap_or_default().iter().map(|(_, value)| value));
-    inner.map(|it| 1 + height(it)).max().unwrap_or(0)
-}
-
-/// The text that Compose makes of a value in `environment`. It reads numbers, truth values and dates, and writes them again.
-pub(crate) fn as_variable(node: &Node) -> Result<String> {
-    let Value::Plain(text) = &node.value else { return node.text().map(str::to_owned) };
-    let digits = text.replace('_', "");
-    let unsigned = digits.strip_prefix(['-', '+']).unwrap_or(&digits);
-    let (rest, radix) = [("0x", 16), ("0o", 8), ("0b", 2), ("0", 8), ("", 10)]
-        .into_iter()
-        .find_map(|(prefix, radix)| Some((unsigned.strip_prefix(prefix)?, radix)))
-        .unwrap_or_default();
-    let is_numeric = text.starts_with(|first: char| first.is_ascii_digit() || "+-.".contains(first))
-        && !rest.starts_with(['-', '+']);
-    let is_decimal = unsigned.bytes().all(|it| it.is_ascii_digit() || b".eE+-".contains(&it));
-    let is_date = text.len() == 10
-        && text
-            .bytes()
-            .enumerate()
-            .all(|(index, it)| if [4, 7].contains(&index) { it == b'-' } else { it.is_ascii_digit() });
-    Ok(match &text[..] {
-        "True" | "TRUE" | "False" | "FALSE" => text.to_ascii_lowercase(),
-        _ if is_date => format!("{text} 00:00:00 +0000 UTC"),
-        _ if is_numeric && let Ok(number) = u64::from_str_radix(rest, radix) => {
-            format!("{}{number}", if digits.starts_with('-') && number > 0 { "-" } else { "" })
-        }
-        _ if is_numeric
-            && is_decimal
-            && let Some(number) = digits.parse::<f64>().ok().filter(|it| it.is_finite()) =>
-        {
-            as_in_go(number)
-        }
-        _ => text.clone(),
-    })
-}
-
-fn as_in_go(number: f64) -> String {
-    let scientific = format!("{number:e}");
-    match scientific.split_once('e').and_then(|(digits, power)| Some((digits, power.parse::<i32>().ok()?))) {
-        Some((digits, power)) if !(-4..21).contains(&power) => format!("{digits}e{power:+03}"),
-        _ => number.to_string(),
+    match &node.value {
+        Value::List(items) => items.iter().map(|item| 1 + height(item)).max(),
+        Value::Map(entries) => entries.iter().map(|(_, value)| 1 + height(value)).max(),
+        _ => None,
     }
+    .unwrap_or(0)
 }

@@ -90,8 +90,11 @@ fn files_are_read_as_editors_save_them() {
     );
     let windows = |text: &str| format!("\u{feff}{}", text.replace('\n', "\r\n"));
     let wide = |text: &str| Vec::from_iter(windows(text).encode_utf16().flat_map(u16::to_le_bytes));
-    assert_eq!(read(&[("compose.yaml", windows(yaml).as_bytes()), (".env", &wide(env))]).unwrap(), clean);
-    assert_eq!(read(&[("compose.yaml", &wide(yaml)), (".env", windows(env).as_bytes())]).unwrap(), clean);
+    // Inside of quotes, Compose keeps the carriage return.
+    let mut saved = clean;
+    saved.0["a"]["env"]["B"] = "x\ty\r\n1".into();
+    assert_eq!(read(&[("compose.yaml", windows(yaml).as_bytes()), (".env", &wide(env))]).unwrap(), saved);
+    assert_eq!(read(&[("compose.yaml", &wide(yaml)), (".env", windows(env).as_bytes())]).unwrap(), saved);
 }
 
 #[test]

@@ -15,6 +15,7 @@ use crate::app::App;
 use crate::args::cores;
 use crate::correct_version;
 use crate::exit::{ExitStatus, UsageError};
+use crate::file_option;
 use crate::invocation::quoted;
 use crate::output::notice;
 use crate::side_failure::{Cause, SideFailure};
@@ -114,11 +115,13 @@ fn called_here(app: &App, request: &SweepRequest) -> String {
             .load(word, &app.registry)
             .is_ok_and(|loaded| concealed(&loaded.scenario) == concealed(&request.scenario))
     };
-    let mut words = shlex::split(&request.called).into_iter().flatten().chain(request.file.clone());
-    if let Some(word) = words.find(is_same) {
-        return quoted(&word);
+    let words = shlex::split(&request.called).unwrap_or_default();
+    let listed = file_option::name_in(&words);
+    if let Some(name) = listed.iter().chain(&words).chain(&request.file).find(|word| is_same(word)) {
+        return file_option::called(name);
     }
-    let called = request.file.as_deref().map_or_else(|| request.called.clone(), quoted);
+    let file = request.file.as_deref().filter(|_| listed.is_none());
+    let called = file.map_or_else(|| request.called.clone(), quoted);
     notice(&format!(
         "warning: {called} is missing here or has changed, so `replay` and `keep` cannot repeat these runs; \
          the manifest of the sweep has the text of the scenario"

@@ -1,6 +1,9 @@
 //! Replaces `$NAME` and `${NAME}`, also with `:-`, `-`, `:+`, `+`, `:?` and `?`. `$$` is one dollar sign.
 
+use std::borrow::Cow;
 use std::collections::{BTreeMap, BTreeSet};
+
+use super::Budget;
 
 pub type Variables = BTreeMap<String, String>;
 
@@ -8,17 +11,19 @@ const DEEPEST: usize = 32;
 /// Variables that are defined by earlier ones can double in each line.
 const LONGEST: usize = 1 << 20;
 
-pub struct Expansion<'v> {
-    pub lookup: &'v dyn Fn(&str) -> Option<String>,
+pub struct Expansion<'a, 'v> {
+    pub lookup: &'a dyn Fn(&str) -> Option<Cow<'v, str>>,
     /// The variables that were needed and are not set.
-    pub unset: &'v mut BTreeSet<String>,
+    pub unset: &'a mut BTreeSet<String>,
+    /// Each use of a variable costs the length of its value.
+    pub budget: &'a Budget,
 }
 
-impl Expansion<'_> {
+impl Expansion<'_, '_> {
     /// The text with the values of its variables.
     ///
     /// # Errors
-    /// If a form is invalid, or a required variable is not set.
+    /// If a form is invalid, a required variable is not set, or the values are too long.
     pub fn text(&mut self, mut rest: &str, depth: usize) -> Result<String, String> {
         let mut result = String::new();
         while let Some((before, after)) = rest.split_once('$') {
@@ -28,7 +33,7 @@ impl Expansion<'_> {
                     (self.braced(&inside[..end], depth)?, end + 2)
                 }
                 (None, "") => ("$".to_owned(), usize::from(after.starts_with('$'))),
-                (None, name) => (self.value(name), name.len()),
+                (None, name) => (self.value(name)?, name.len()),
             };
             result.extend([before, &value]);
             rest = &after[len..];
@@ -39,22 +44,30 @@ impl Expansion<'_> {
         Ok(result + rest)
     }
 
-    fn value(&mut self, name: &str) -> String {
-        (self.lookup)(name).unwrap_or_else(|| {
+    fn find(&self, name: &str) -> Result<Option<String>, String> {
+        let value = (self.lookup)(name);
+        self.budget.spend(value.as_deref().map_or(0, str::len))?;
+        Ok(value.map(Cow::into_owned))
+    }
+
+    fn value(&mut self, name: &str) -> Result<String, String> {
+        Ok(self.find(name)?.unwrap_or_else(|| {
             self.unset.insert(name.to_owned());
             String::new()
-        })
+        }))
     }
 
     fn braced(&mut self, inside: &str, depth: usize) -> Result<String, String> {
         let name = name_in(inside);
+        if !name.is_empty() && name == inside {
+            return self.value(name);
+        }
         let (needs_text, rest) = inside[name.len()..]
             .strip_prefix(':')
             .map_or((false, &inside[name.len()..]), |rest| (true, rest));
-        let value = (self.lookup)(name).filter(|value| !needs_text || !value.is_empty());
+        let value = self.find(name)?.filter(|value| !needs_text || !value.is_empty());
         match (rest.split_at_checked(1), value) {
             _ if name.is_empty() || depth > DEEPEST => {}
-            (None, _) if rest.is_empty() && !needs_text => return Ok(self.value(name)),
             (Some(("-" | "?", _)), Some(value)) => return Ok(value),
             (Some(("-", other)), None) | (Some(("+", other)), Some(_)) => return self.text(other, depth + 1),
             (Some(("+", _)), None) => return Ok(String::new()),
@@ -70,17 +83,29 @@ impl Expansion<'_> {
 }
 
 /// The name at the start of a text.
-fn name_in(text: &str) -> &str {
+pub(super) fn name_in(text: &str) -> &str {
     let end = text.find(|it: char| !it.is_ascii_alphanumeric() && it != '_').unwrap_or(text.len());
     if text.starts_with(|first: char| first.is_ascii_digit()) { "" } else { &text[..end] }
 }
 
 /// The position of the brace that closes the one before this text.
+///
+/// As in Compose, the character after an opening brace does not count, and without a balance, the last brace of the line closes.
 fn closing(text: &str) -> Option<usize> {
-    let mut open = 1;
-    let balanced = text.bytes().position(|byte| {
-        open += i32::from(byte == b'{') - i32::from(byte == b'}');
-        open == 0
-    });
-    balanced.or_else(|| text.rfind('}'))
+    let (mut open, mut last, mut is_skipped) = (1, None, false);
+    for (index, byte) in text.bytes().enumerate() {
+        match byte {
+            b'\n' if last.is_some() => break,
+            b'}' => last = Some(index),
+            _ => {}
+        }
+        if !std::mem::take(&mut is_skipped) {
+            open += i32::from(byte == b'{') - i32::from(byte == b'}');
+            is_skipped = byte == b'{';
+        }
+        if open == 0 {
+            break;
+        }
+    }
+    last
 }

@@ -5,6 +5,7 @@ use std::collections::BTreeMap;
 use serde::{Deserialize, Serialize};
 use toml::Value;
 
+use super::finder::Finder;
 use super::words;
 use crate::programs::braces::escaped;
 
@@ -118,21 +119,18 @@ impl Reference {
     }
 
     /// A reference for a text that contains the values of some of these secrets.
-    pub(super) fn around(secrets: &[Reference], mut text: &str) -> Option<Reference> {
-        let mut whole = Reference { form: Form::Verbatim, ..Reference::default() };
-        let secrets = secrets.iter().filter(|it| !it.text().is_empty());
-        while let Some(((before, after), secret)) = (secrets.clone())
-            .filter_map(|it| Some((text.split_once(it.text())?, it)))
-            .min_by_key(|((before, after), _)| (before.len(), after.len()))
-        {
+    pub(super) fn around(secrets: &Finder<'_, &Reference>, text: &str) -> Option<Reference> {
+        let (mut whole, mut end) = (Reference { form: Form::Verbatim, ..Reference::default() }, 0);
+        for (start, secret) in secrets.find(text) {
+            let Some(before) = text.get(end..start) else { continue };
             whole.interpolate += &(before.replace('$', "$$") + &secret.interpolate);
             if secret.form == Form::EscapedValues {
                 whole.form = secret.form;
             }
             whole.was.extend(secret.was.clone());
-            (whole.from, text) = (whole.from.max(secret.from.clone()), after);
+            (whole.from, end) = (whole.from.max(secret.from.clone()), start + secret.text().len());
         }
-        whole.interpolate += &text.replace('$', "$$");
+        whole.interpolate += &text[end..].replace('$', "$$");
         whole.has_secret().then_some(whole)
     }
 }

@@ -1,11 +1,12 @@
 //! Decides which values are secrets. Most variables are not, and stories need them.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 
 use stormglass_plan::internal::secrets::{self, credentials_in, is_secret_name};
 use toml::{Table, Value};
 
 use super::dotenv;
+use super::expansion::name_in;
 use crate::programs::inputs::INPUTS;
 
 /// A value of this length with small letters, capitals and digits is taken for a generated key.
@@ -17,27 +18,33 @@ const DATA: [&str; 8] = ["routing", "partition", "shard", "sort", "cache", "queu
 /// A larger secret file is data, whose lines would take too long to search for.
 const LARGEST_FILE: usize = 64 << 10;
 
-/// Whether a variable is secret by its name, its value, or its place in the `template` of a setting with this `label`.
-pub(super) fn is_secret(name: &str, value: &str, label: &str, template: &str) -> bool {
+/// Whether a variable is secret by its name, its value, or the words before its uses.
+pub(super) fn is_secret(name: &str, value: &str, words_before: &[&str]) -> bool {
     let is_generated = value.len() >= GENERATED
         && !value.contains([' ', '/', '.', ':', ','])
         && [char::is_lowercase, char::is_uppercase, char::is_numeric].iter().all(|is| value.contains(is));
-    let uses = template
-        .match_indices(name)
-        .filter_map(|(index, _)| template[..index].trim_end_matches('{').strip_suffix('$'));
-    let mut words_before = uses.map(|before| match before.trim_end_matches([' ', '=', ':', '"', '\'']) {
-        "" => label,
-        _ if ends_in_credential(before, template) => "password",
-        before => {
-            before.rsplit(|it: char| !it.is_alphanumeric() && !"_-".contains(it)).next().unwrap_or_default()
-        }
-    });
-    is_generated || is_named_secret(name, value) || words_before.any(|word| is_named_secret(word, value))
+    is_generated
+        || is_named_secret(name, value)
+        || words_before.iter().any(|word| is_named_secret(word, value))
 }
 
-/// Whether a credential follows this beginning of a template.
-fn ends_in_credential(before: &str, template: &str) -> bool {
-    credentials_in(&template.replace('$', "x")).iter().any(|range| range.contains(&before.len()))
+/// The variables in the `template` of a setting with this `label`, each with the word before each of its uses.
+pub(super) fn uses<'t>(template: &'t str, label: &'t str) -> BTreeMap<&'t str, Vec<&'t str>> {
+    let mut is_credential = vec![false; template.len()];
+    credentials_in(&template.replace('$', "x")).into_iter().for_each(|range| is_credential[range].fill(true));
+    let mut uses = BTreeMap::<_, Vec<_>>::new();
+    for (index, _) in template.match_indices('$') {
+        let word = match template[..index].trim_end_matches([' ', '=', ':', '"', '\'']) {
+            "" => label,
+            _ if is_credential[index] => "password",
+            before => before
+                .rsplit(|it: char| !it.is_alphanumeric() && !"_-".contains(it))
+                .next()
+                .unwrap_or_default(),
+        };
+        uses.entry(name_in(template[index + 1..].trim_start_matches('{'))).or_default().push(word);
+    }
+    uses
 }
 
 pub(super) fn is_named_secret(name: &str, value: &str) -> bool {

@@ -1,5 +1,6 @@
 //! Looks up the variables of references, and compares them with what they were.
 
+use std::borrow::Cow;
 use std::cell::RefCell;
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::Path;
@@ -9,11 +10,12 @@ use stormglass_core::random::mix;
 use stormglass_plan::internal::secrets;
 use toml::Value;
 
-use super::dotenv;
+use super::dotenv::{self, Definitions, Outer};
 use super::expansion::{Expansion, Variables};
+use super::finder::Finder;
 use super::reference::{EMPTY, Form, Reference, SECRET, Sources, UNSET};
 use super::secrecy::{self, UNMISTAKABLE};
-use crate::Source;
+use super::{Budget, MOST_BYTES};
 use crate::programs::braces::escaped;
 
 const PROJECT: &str = "COMPOSE_PROJECT_NAME";
@@ -31,15 +33,17 @@ pub fn environment() -> Variables {
 /// The variables of some sources.
 #[derive(Default)]
 struct Scope {
-    all: Variables,
-    /// For the variables of files, the others from which each is made.
-    parts: dotenv::Parts,
+    own: Definitions,
+    /// It has the variables that `own` lacks.
+    outer: Option<Rc<Scope>>,
+    /// The table `env` of a service, for the variables that both lack.
+    service: Variables,
 }
 
-#[derive(Default)]
 pub(super) struct Values {
-    environment: Variables,
+    environment: Rc<Scope>,
     scopes: BTreeMap<(Sources, Vec<String>), Rc<Scope>>,
+    budget: Budget,
     pub(super) missing: BTreeSet<String>,
     pub(super) differences: BTreeSet<String>,
     /// The secret variables that were used, by their values.
@@ -48,7 +52,16 @@ pub(super) struct Values {
 
 impl Values {
     pub(super) fn new(environment: Variables) -> Values {
-        Values { environment, ..Values::default() }
+        let own = Definitions { values: environment, ..Definitions::default() };
+        Values {
+            environment: Rc::new(Scope { own, ..Scope::default() }),
+            scopes: BTreeMap::new(),
+            // A project within its limit must fit, although a value counts here in its file, in its setting, and for its checksum.
+            budget: Budget::of(4 * MOST_BYTES),
+            missing: BTreeSet::new(),
+            differences: BTreeSet::new(),
+            secrets: BTreeMap::new(),
+        }
     }
 
     /// The setting at `path`, which is in the list or table `parent`. Afterwards, the reference describes the present variables.
@@ -63,30 +76,38 @@ impl Values {
         let used = RefCell::new(BTreeSet::new());
         let value_of = |name: &str| match before.get(name).map(String::as_str) {
             Some(UNSET) => None,
-            Some(EMPTY) => Some(String::new()),
+            Some(EMPTY) => Some(""),
             // A CI system gives a job an empty text for a secret that it may not see.
-            was => scope.all.get(name).filter(|it| was != Some(SECRET) || !it.is_empty()).cloned(),
+            was => scope.get(name).filter(|it| was != Some(SECRET) || !it.is_empty()),
         };
         let lookup = |name: &str| {
-            used.borrow_mut()
-                .extend(scope.parts.get(name).into_iter().flatten().cloned().chain([name.to_owned()]));
-            value_of(name).map(|it| if reference.form == Form::EscapedValues { escaped(&it) } else { it })
+            used.borrow_mut().insert(name.to_owned());
+            value_of(name).map(|it| match reference.form {
+                Form::EscapedValues => Cow::from(escaped(it)),
+                _ => Cow::from(it),
+            })
         };
         let (template, mut unset) = (&reference.interpolate, BTreeSet::new());
         // The name of a variable in a file can have characters that `${…}` does not allow.
         let only = template.strip_prefix("${").and_then(|it| it.strip_suffix('}'));
-        let text = match only.filter(|&name| scope.all.contains_key(name) || before.contains_key(name)) {
-            Some(name) => lookup(name).ok_or_else(|| format!("`{name}` is not set")),
-            None => Expansion { lookup: &lookup, unset: &mut unset }.text(template, 0),
+        let only = only.filter(|&name| scope.get(name).is_some() || before.contains_key(name));
+        let text = match only {
+            Some(name) => lookup(name).map(Cow::into_owned).ok_or_else(|| format!("`{name}` is not set")),
+            None => Expansion { lookup: &lookup, unset: &mut unset, budget: &self.budget }.text(template, 0),
         };
         let label = secrecy::label(path, parent);
-        for name in used.take().into_iter().filter(|name| name != PROJECT) {
+        let uses = only.map_or_else(|| secrecy::uses(template, label), |name| [(name, vec![label])].into());
+        let mut used = used.take();
+        used.extend(Vec::from_iter(used.iter().filter_map(|name| scope.parts(name)).flatten().cloned()));
+        for name in used.into_iter().filter(|name| name != PROJECT) {
             let (was, value) = (before.get(&name).map(String::as_str), value_of(&name));
-            let now = match value.as_deref() {
+            self.budget.spend(name.len() + value.map_or(0, str::len))?;
+            let words_before = uses.get(&name[..]).map_or(&[][..], Vec::as_slice);
+            let now = match value {
                 None => UNSET.to_owned(),
                 Some("") => EMPTY.to_owned(),
                 Some(value) if secrecy::has_credentials(value) => SECRET.to_owned(),
-                Some(value) if was == Some(SECRET) || secrecy::is_secret(&name, value, label, template) => {
+                Some(value) if was == Some(SECRET) || secrecy::is_secret(&name, value, words_before) => {
                     self.note_secret(&name, value, &reference.from);
                     SECRET.to_owned()
                 }
@@ -94,7 +115,7 @@ impl Values {
                     format!("{:02x}", value.bytes().fold(0, |hash, byte| mix(hash, byte.into())) >> 56)
                 }
             };
-            let is_needed = text.is_err() || unset.contains(&name) || !template.contains(&name);
+            let is_needed = text.is_err() || unset.contains(&name) || words_before.is_empty();
             match was.filter(|was| *was != now) {
                 None => false,
                 Some(_) if value.is_some() => {
@@ -105,7 +126,7 @@ impl Values {
                     self.differences.insert(format!("the variable {name} is missing, so its default applies"))
                 }
             };
-            secrecy::register_credentials(value.as_deref().unwrap_or_default());
+            secrecy::register_credentials(value.unwrap_or_default());
             reference.was.insert(name, now);
         }
         if reference.from.env_files.is_empty()
@@ -126,10 +147,12 @@ impl Values {
 
     /// Notes the secret variables whose values are in this text, however they have got there.
     pub(super) fn note_secrets_in(&mut self, text: &str, from: &Sources) -> Result<(), String> {
-        for (name, value) in &self.scope(from, None)?.all {
-            if value.len() >= UNMISTAKABLE && secrecy::is_named_secret(name, value) && text.contains(value) {
-                self.note_secret(name, value, &Sources { project: None, ..from.clone() });
-            }
+        let scope = self.scope(from, None)?;
+        let all = std::iter::successors(Some(&scope), |it| it.outer.as_ref()).flat_map(|it| &it.own.values);
+        let named = BTreeMap::from_iter(all.filter(|(name, value)| secrecy::is_named_secret(name, value)));
+        let finder = Finder::new(named.into_iter().map(|(name, value)| (&value[..], (name, value))));
+        for (name, value) in BTreeSet::from_iter(finder.find(text).into_iter().map(|(_, found)| *found)) {
+            self.note_secret(name, value, &Sources { project: None, ..from.clone() });
         }
         Ok(())
     }
@@ -151,42 +174,54 @@ impl Values {
         if let Some(scope) = self.scopes.get(&key) {
             return Ok(scope.clone());
         }
-        let mut scope = Scope { all: self.environment.clone(), ..Scope::default() };
-        for files in &from.dotenv {
-            let mut own = read(files.iter().map(|path| (&path[..], false)), &scope.all)?;
-            own.parts.retain(|name, _| !scope.all.contains_key(name));
-            own.add(scope);
-            scope = own;
-            scope.all.extend(from.project.clone().map(|name| (PROJECT.to_owned(), name)));
-        }
-        if let Some(others) = service.and_then(|(_, env)| env.as_table()) {
-            let others =
-                others.iter().filter_map(|(name, value)| Some((name.clone(), value.as_str()?.to_owned())));
-            scope.all = others.chain(scope.all).collect();
-        }
-        scope.add(read(from.env_files.iter().map(|file| (&file.path[..], file.raw)), &scope.all)?);
+        let scope = if !from.env_files.is_empty() {
+            let outer = self.scope(&Sources { env_files: Vec::new(), ..from.clone() }, None)?;
+            let others = service.and_then(|(_, env)| env.as_table()).into_iter().flatten();
+            let service: Variables =
+                others.filter_map(|(name, value)| Some((name.clone(), value.as_str()?.to_owned()))).collect();
+            let files = from.env_files.iter().map(|file| (&file.path[..], file.raw));
+            let own = self.read(files, &|name| outer.get(name).or(service.get(name).map(String::as_str)))?;
+            Scope { own, outer: Some(outer), service }
+        } else if let Some((files, earlier)) = from.dotenv.split_last() {
+            let outer = self.scope(&Sources { dotenv: earlier.to_vec(), ..from.clone() }, None)?;
+            let mut own = self.read(files.iter().map(|path| (&path[..], false)), &|name| outer.get(name))?;
+            own.values.retain(|name, _| outer.get(name).is_none());
+            own.values.extend(from.project.clone().map(|name| (PROJECT.to_owned(), name)));
+            Scope { own, outer: Some(outer), ..Scope::default() }
+        } else {
+            return Ok(self.environment.clone());
+        };
         Ok(self.scopes.entry(key).or_insert(Rc::new(scope)).clone())
+    }
+
+    /// The variables of those files that exist, each of which may be raw.
+    fn read<'f>(
+        &self,
+        files: impl Iterator<Item = (&'f str, bool)>,
+        outer: Outer<'_, '_>,
+    ) -> Result<Definitions, String> {
+        let mut own = Definitions::default();
+        for (path, is_raw) in files.filter(|(path, _)| Path::new(path).is_file()) {
+            let bytes =
+                dotenv::bytes_of(path.as_ref()).map_err(|why| format!("`{path}` cannot be read: {why}"))?;
+            own.read(&dotenv::decoded(path, &bytes), is_raw, outer, &self.budget)
+                .map_err(|error| format!("`{path}` cannot be read:\n{error}"))?;
+        }
+        Ok(own)
     }
 }
 
 impl Scope {
-    fn add(&mut self, stronger: Scope) {
-        self.all.extend(stronger.all);
-        self.parts.extend(stronger.parts);
+    fn get(&self, name: &str) -> Option<&str> {
+        let own = self.own.values.get(name).map(String::as_str);
+        own.or_else(|| self.outer.as_ref()?.get(name)).or_else(|| self.service.get(name).map(String::as_str))
     }
-}
 
-/// The variables of those files that exist, each of which may be raw.
-fn read<'f>(files: impl Iterator<Item = (&'f str, bool)>, outer: &Variables) -> Result<Scope, String> {
-    let mut scope = Scope::default();
-    for (path, is_raw) in files.filter(|(path, _)| Path::new(path).is_file()) {
-        let bytes =
-            dotenv::bytes_of(path.as_ref()).map_err(|why| format!("`{path}` cannot be read: {why}"))?;
-        let parts = Source::from_bytes(path, bytes)
-            .and_then(|source| dotenv::read(&source, is_raw, outer, &mut scope.all, &mut BTreeSet::new()));
-        scope.parts.extend(parts.map_err(|error| format!("`{path}` cannot be read:\n{error}"))?);
+    /// For a variable of a file, the others from which it is made.
+    fn parts(&self, name: &str) -> Option<&BTreeSet<String>> {
+        let own = self.own.parts.get(name).filter(|_| self.own.values.contains_key(name));
+        own.or_else(|| self.outer.as_ref()?.parts(name))
     }
-    Ok(scope)
 }
 
 /// `PASSWORD (.env)`.

@@ -1,0 +1,81 @@
+//! The option `-f`, which names Compose files in the place of a scenario.
+//!
+//! All uses of it become [one word](compose_files) before the arguments are parsed, so commands see the name of a scenario as usual.
+
+use std::ffi::OsString;
+
+use clap::error::ErrorKind;
+use clap::{Arg, ArgAction, Command};
+use stormglass_files::internal::compose_files;
+
+use crate::invocation::quoted;
+
+const ID: &str = "compose-files";
+/// The commands that take a Compose file. `run` is also the one of `fleet`.
+const COMMANDS: [&str; 10] =
+    ["run", "hunt", "replay", "explain", "blame", "keep", "compare", "alerts", "compose", "unpack"];
+
+/// Adds the option to a command or to its subcommands, if they take it.
+pub(crate) fn add_to(command: Command) -> Command {
+    if !cfg!(feature = "programs") || !COMMANDS.contains(&command.get_name()) {
+        return command.mut_subcommands(add_to);
+    }
+    let help = "A Compose file in the place of a scenario. Can be repeated: later files override earlier ones, and no others apply";
+    command.arg(Arg::new(ID).short('f').long("file").value_name("FILE").action(ArgAction::Append).help(help))
+}
+
+/// The arguments of the program with one word in the place of all uses of the option. They stay as they are if their command lacks it.
+pub(crate) fn replace(command: &Command, words: Vec<OsString>) -> Result<Vec<OsString>, clap::Error> {
+    let (others, files, place) = take(&words);
+    if files.is_empty() || !is_used(command, &words) {
+        return Ok(words);
+    }
+    let word = compose_files::joined(&files).map_err(|why| clap::Error::raw(ErrorKind::InvalidValue, why))?;
+    Ok([&others[..place], &[word.into()], &others[place..]].concat())
+}
+
+/// The name of the scenario in words that [`called`] has written.
+#[cfg(feature = "fleet")]
+pub(crate) fn name_in(words: &[String]) -> Option<String> {
+    compose_files::joined(&take(&Vec::from_iter(words.iter().map(OsString::from))).1).ok()
+}
+
+/// The words for a scenario on a command line.
+pub(crate) fn called(name: &str) -> String {
+    match crate::containers::listed(name) {
+        Some(files) => Vec::from_iter(files.into_iter().map(|file| format!("-f {}", quoted(file)))).join(" "),
+        None => quoted(name),
+    }
+}
+
+fn is_used(command: &Command, words: &[OsString]) -> bool {
+    let Ok(matches) = command.clone().ignore_errors(true).try_get_matches_from(words) else { return false };
+    let mut all = std::iter::successors(Some(&matches), |it| Some(it.subcommand()?.1));
+    all.any(|it| it.ids().any(|id| id == ID))
+}
+
+/// The other words, the values of the option, and the number of other words before its first use.
+fn take(words: &[OsString]) -> (Vec<OsString>, Vec<String>, usize) {
+    let (mut others, mut files, mut place) = (Vec::new(), Vec::new(), None);
+    let mut words = words.iter();
+    while let Some(word) = words.next() {
+        let text = word.to_str().unwrap_or_default();
+        let file = match text {
+            "-f" | "--file" if words.len() > 0 => words.next().map(|it| it.to_string_lossy().into_owned()),
+            "-f" => None,
+            _ => {
+                ["--file=", "-f=", "-f"].iter().find_map(|start| text.strip_prefix(start)).map(str::to_owned)
+            }
+        };
+        match file {
+            Some(file) => {
+                place.get_or_insert(others.len());
+                // The word must not look like an option.
+                files.push(if file.starts_with('-') && file != "-" { format!("./{file}") } else { file });
+            }
+            None if text == "--" => others.extend([word].into_iter().chain(words.by_ref()).cloned()),
+            None => others.push(word.clone()),
+        }
+    }
+    (others, files, place.unwrap_or_default())
+}
