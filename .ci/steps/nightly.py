@@ -99,6 +99,7 @@ def steps(seeds: str, drills: range) -> list[Step]:
         Step("pairs", "just pairs 20; cargo test -q -p stormglass-pairs --features pairs --lib"),
         Step("bugs", "cargo run -q -- bugs --searches 1 --limit 5000"),
         Step("slurm", "just fleet-slurm"),
+        Step("compose", "just compose-test"),
         Step("small/light", "just light-test --newest"),
         Step("small/hosts", "just hosts-test"),
         Step("small/linking", "just linking-test"),

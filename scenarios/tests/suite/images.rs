@@ -6,6 +6,7 @@ mod life;
 mod outside;
 mod released;
 mod secrets;
+mod several_files;
 
 use std::fs;
 use std::process::Command;
