@@ -25,12 +25,10 @@ pub(crate) fn of_service(service: &Node, project: &Project, notes: &mut Notes) -
             sources.env_files.push(variables::EnvFile { path: portable(&path), raw: is_raw });
         }
     }
+    let at = service.get("env_file").unwrap_or(service);
+    project.size.add_references(all.values.len(), at)?;
     // The reference to each variable names all files.
-    project.size.add(
-        all.values.len() * sources.env_files.len(),
-        0,
-        service.get("env_file").unwrap_or(service),
-    )?;
+    project.size.add(all.values.len() * sources.env_files.len(), 0, at)?;
     let mut table = Table::new();
     for (name, value) in all.values.iter().filter(|(name, _)| !texts.contains_key(&name[..])) {
         table.insert(name.clone(), Reference::to(name, value, &sources, Form::Escaped).into());
@@ -64,6 +62,7 @@ pub(crate) fn value_of(name: &Node, value: &Node, project: &Project, form: Form)
         return setting(value, form).map(Some);
     }
     let Some(text) = project.variables.get(name.name()) else { return Ok(None) };
+    project.size.add_references(1, name)?;
     project.size.add(0, text.len(), name)?;
     Ok(Some(Reference::to(name.name(), text, &project.variables.sources, form).into()))
 }

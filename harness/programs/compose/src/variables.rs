@@ -96,6 +96,7 @@ impl Scope {
     }
 
     fn put(&self, text: String, written: String, node: &mut Node, size: &Size) -> Result<()> {
+        size.add_references(1, node)?;
         // Its reference names all files with variables, and the node has counted as one value.
         size.add(self.sources.dotenv.iter().flatten().skip(1).count(), 0, node)?;
         node.origin = Some(Rc::new(Interpolated { written, len: text.len(), sources: self.sources.clone() }));

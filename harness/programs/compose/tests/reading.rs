@@ -134,10 +134,10 @@ fn only_what_several_nodes_can_change_is_shared() {
 #[test]
 fn no_key_is_ignored() {
     assert!(
-        service("ports: ['1:1']\ndeploy: { resources: {} }\nx-own: 1")
+        service("ports: ['1:1']\ndeploy: { placement: {} }\nx-own: 1")
             .unwrap()
             .1
-            .contains("no effect in the simulation: deploy.resources, ports")
+            .contains("no effect in the simulation: deploy.placement, ports")
     );
     for (keys, place, part) in [
         ("network_mode: host", "4:19", "does not support `network_mode: host`"),

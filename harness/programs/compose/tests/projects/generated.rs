@@ -33,11 +33,11 @@ fn projects_are_read_as_compose_reads_them() {
         match folder.config().map(|config| compare(&folder, &config)) {
             Ok(Ok(())) => {}
             Ok(Err(why)) if wrong.is_empty() => {
-                wrong.push(format!("{}\nseed {seed}: {why}", folder.describe()))
+                wrong.push(format!("{}\nseed {seed}: {why}", folder.describe()));
             }
             Ok(Err(why)) => wrong.push(format!("seed {seed}: {why}")),
             Err(why) => {
-                refused.push(format!("seed {seed}: {}", why.trim_end().lines().last().unwrap_or_default()))
+                refused.push(format!("seed {seed}: {}", why.trim_end().lines().last().unwrap_or_default()));
             }
         }
     }
@@ -84,6 +84,11 @@ fn differences(found: &Table, expected: &Table) -> Vec<String> {
             (Some(toml::Value::Table(found)), Some(toml::Value::Table(expected))) => {
                 lines.extend(differences(found, expected).iter().map(|line| format!("{key}.{line}")));
             }
+            // The order of these services has no meaning.
+            (Some(toml::Value::Array(found)), Some(toml::Value::Array(expected)))
+                if key == "optional"
+                    && found.len() == expected.len()
+                    && found.iter().all(|it| expected.contains(it)) => {}
             (found, expected) if found != expected => {
                 lines.push(format!("{key} is {}, and not {}", json!(found), json!(expected)));
             }

@@ -49,3 +49,10 @@ fn a_large_value_counts_for_each_service_that_gets_it() {
         assert!(case.write().read().map(drop).unwrap_err().contains("more than 16 MiB of text"), "{keys}");
     }
 }
+
+#[test]
+fn too_many_variables_are_refused() {
+    let variables = lines(100_001, |index| format!("V{index}="));
+    let case = Case::of(&[("compose.yaml", "services: { a: { image: x, env_file: e } }"), ("e", &variables)]);
+    assert!(case.write().read().map(drop).unwrap_err().contains("more than 100000 values"));
+}

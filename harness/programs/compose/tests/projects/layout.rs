@@ -92,9 +92,9 @@ impl Writer<'_> {
             Tree::Map(entries) if !entries.is_empty() && !self.dice.one_in(4) => {
                 let has_begun = self.text.ends_with('-') && !self.dice.one_in(4);
                 if has_begun {
-                    self.add(" ")
+                    self.add(" ");
                 } else {
-                    self.end_line()
+                    self.end_line();
                 }
                 self.map(entries, if has_begun { column + 2 } else { deeper }, has_begun);
             }
@@ -154,7 +154,7 @@ impl Writer<'_> {
             };
             match letter {
                 ' ' if is_between(&text[index + 1..]) && self.dice.one_in(2) => {
-                    folded += &format!("\n{:column$}", "")
+                    folded += &format!("\n{:column$}", "");
                 }
                 _ => folded.push(letter),
             }

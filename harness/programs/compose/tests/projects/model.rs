@@ -172,7 +172,7 @@ fn choose_files(dice: &mut Dice, case: &mut Case, dotenv: &mut Vec<u8>) -> Vec<&
         0 | 1 => case.listed = listed.to_vec(),
         2 => case.set("COMPOSE_FILE", &listed.join(":")),
         3 => {
-            dotenv.extend(format!("\nCOMPOSE_PATH_SEPARATOR=;\nCOMPOSE_FILE={}\n", listed.join(";")).bytes())
+            dotenv.extend(format!("\nCOMPOSE_PATH_SEPARATOR=;\nCOMPOSE_FILE={}\n", listed.join(";")).bytes());
         }
         _ => {}
     }
@@ -308,7 +308,8 @@ fn list(dice: &mut Dice, item: impl FnMut(&mut Dice) -> Tree) -> Tree {
 
 /// No target is there twice, because Compose 5.5.1 drops an item that equals an earlier one, even if another item is between them.
 fn per_target(dice: &mut Dice, targets: &[&str], item: impl Fn(&mut Dice, &str) -> Tree) -> Tree {
-    Tree::List(targets.iter().filter_map(|target| dice.one_in(2).then(|| item(dice, target))).collect())
+    let chosen = Vec::from_iter(targets.iter().filter(|_| dice.one_in(2)));
+    Tree::List(chosen.into_iter().map(|target| item(dice, target)).collect())
 }
 
 /// A list of some of these texts, or a mapping from them.
