@@ -90,8 +90,11 @@ fn files_are_read_as_editors_save_them() {
     );
     let windows = |text: &str| format!("\u{feff}{}", text.replace('\n', "\r\n"));
     let wide = |text: &str| Vec::from_iter(windows(text).encode_utf16().flat_map(u16::to_le_bytes));
-    assert_eq!(read(&[("compose.yaml", windows(yaml).as_bytes()), (".env", &wide(env))]).unwrap(), clean);
-    assert_eq!(read(&[("compose.yaml", &wide(yaml)), (".env", windows(env).as_bytes())]).unwrap(), clean);
+    // Inside of quotes, Compose keeps the carriage return.
+    let mut saved = clean;
+    saved.0["a"]["env"]["B"] = "x\ty\r\n1".into();
+    assert_eq!(read(&[("compose.yaml", windows(yaml).as_bytes()), (".env", &wide(env))]).unwrap(), saved);
+    assert_eq!(read(&[("compose.yaml", &wide(yaml)), (".env", windows(env).as_bytes())]).unwrap(), saved);
 }
 
 #[test]
@@ -131,10 +134,10 @@ fn only_what_several_nodes_can_change_is_shared() {
 #[test]
 fn no_key_is_ignored() {
     assert!(
-        service("ports: ['1:1']\ndeploy: { resources: {} }\nx-own: 1")
+        service("ports: ['1:1']\ndeploy: { placement: {} }\nx-own: 1")
             .unwrap()
             .1
-            .contains("no effect in the simulation: deploy.resources, ports")
+            .contains("no effect in the simulation: deploy.placement, ports")
     );
     for (keys, place, part) in [
         ("network_mode: host", "4:19", "does not support `network_mode: host`"),
