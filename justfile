@@ -125,13 +125,19 @@ alerts-test:
 [group('test')]
 servers-test $STORMGLASS_PACKAGES=packages:
     .ci/tools packages servers npm gdb tshark registry
-    STORMGLASS_TOOLS="$PWD/target/tools" cargo test --workspace --test suite -- --ignored servers:: images:: boots:: maelstrom:: weak:: thin_workloads:: docs::the_guide_to_ kept_failures::quick_
+    STORMGLASS_TOOLS="$PWD/target/tools" cargo test --workspace --test suite -- --ignored servers:: images:: boots:: maelstrom:: weak:: thin_workloads:: docs::the_guide_to_ kept_failures::quick_ --skip images::outages::
 
 # Compares how Stormglass and Compose read generated projects, and gives random texts to the readers of variables and commands.
 [group('test')]
 compose-test projects="0..1000" texts="0..200000":
     .ci/tools docker-compose
     STORMGLASS_COMPOSE_SEEDS={{projects}} STORMGLASS_FUZZ_SEEDS={{texts}} cargo test -q --workspace --test projects -- --include-ignored
+
+# Finds the outages among the examples with their real servers, and tests their remedies, other supervisors, and process 1 on real Linux.
+[group('test')]
+outages-test:
+    .ci/tools outages
+    STORMGLASS_TOOLS="$PWD/target/tools" cargo test -q --workspace --test suite -- --ignored images::outages::
 
 # Finds and minimizes a lost update in C, Rust and Go, and runs 500 seeds of each correct version. Also tests `exec` on flaky tests and busy waits, and under nextest.
 [group('test')]

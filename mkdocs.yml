@@ -47,6 +47,7 @@ nav:
       - composing.md
   - Test real programs:
       - compose.md
+      - outages.md
       - pytest.md
       - assertions.md
       - programs.md
@@ -93,6 +94,10 @@ nav:
       - reference/scripts.md
       - reference/kept.md
       - reference/workloads.md
+      - reference/compose-files.md
+      - reference/containers.md
+      - reference/container-networks.md
+      - reference/images.md
       - reference/exits.md
       - reference/system-calls.md
       - performance.md
