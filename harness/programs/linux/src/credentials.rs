@@ -10,6 +10,7 @@ pub(crate) enum Capability {
     ChangeOwner = 0,
     OverridePermissions = 1,
     ActAsOwner = 3,
+    KeepSetId = 4,
     Kill = 5,
     SetGroup = 6,
     SetUser = 7,
@@ -22,6 +23,7 @@ pub(crate) enum Capability {
     Administer = 21,
     Schedule = 23,
     RaiseLimits = 24,
+    SetFileCapabilities = 31,
 }
 
 pub(crate) const LAST_CAPABILITY: u64 = 40;
@@ -50,6 +52,36 @@ const OF_SERVERS: [Capability; 12] = {
 pub(crate) struct Owners {
     pub(crate) user: u32,
     pub(crate) group: u32,
+}
+
+/// What the file of a program gives to the process that executes it.
+#[derive(Clone, Copy, Debug, Default)]
+pub(crate) struct Privileges {
+    pub(crate) user: Option<u32>,
+    pub(crate) group: Option<u32>,
+    pub(crate) capabilities: Option<FileCapabilities>,
+    /// Whether the process has given up all capabilities that it does not have yet.
+    pub(crate) is_limited: bool,
+}
+
+#[derive(Clone, Copy, Debug, Default)]
+pub(crate) struct FileCapabilities {
+    permitted: u64,
+    inheritable: u64,
+    are_effective: bool,
+}
+
+impl FileCapabilities {
+    /// Reads the extended attribute in its second or third version.
+    pub(crate) fn parse(value: &[u8]) -> Option<FileCapabilities> {
+        let (words, []) = value.as_chunks() else { return None };
+        let word = |index: usize| u64::from(u32::from_le_bytes(*words.get(index).unwrap_or(&[0; 4])));
+        matches!((word(0) & !1, words.len()), (0x200_0000, 5) | (0x300_0000, 6)).then(|| FileCapabilities {
+            permitted: (word(1) | word(3) << 32) & ALL,
+            inheritable: (word(2) | word(4) << 32) & ALL,
+            are_effective: word(0) & 1 != 0,
+        })
+    }
 }
 
 #[derive(Clone, Debug, Default)]
@@ -83,7 +115,7 @@ impl Credentials {
             privileged: user.is_privileged.then_some(user.id),
             ..Credentials::default()
         };
-        credentials.exec();
+        credentials.exec(Privileges::default());
         credentials
     }
 
@@ -137,11 +169,34 @@ impl Credentials {
         }
     }
 
-    /// The process executes a program.
-    pub(crate) fn exec(&mut self) {
-        (self.users[2], self.groups[2], self.keeps_capabilities) = (self.users[1], self.groups[1], false);
-        self.permitted =
-            if self.users.contains(&0) { self.bounding | self.inheritable } else { self.ambient };
-        self.effective = if self.users[1] == 0 { self.permitted } else { self.ambient };
+    const fn granted_by(&self, file: FileCapabilities) -> u64 {
+        file.permitted & self.bounding | file.inheritable & self.inheritable
+    }
+
+    /// A program whose capabilities are effective at once must get all of them.
+    pub(crate) const fn check_exec(&self, file: Privileges) -> Result<(), Errno> {
+        match file.capabilities {
+            Some(it) if it.are_effective && it.permitted & !self.granted_by(it) != 0 => Err(Errno::EPERM),
+            _ => Ok(()),
+        }
+    }
+
+    /// The process executes a program. Returns whether that program has privileges which its real user lacks.
+    pub(crate) fn exec(&mut self, file: Privileges) -> bool {
+        let (user, group) = (file.user.unwrap_or(self.users[1]), file.group.unwrap_or(self.groups[1]));
+        if file.capabilities.is_some() || user != self.users[1] || !self.is_in(group) {
+            self.ambient = 0;
+        }
+        let (real_user, real_group) = (self.users[0], self.groups[0]);
+        (self.users, self.groups) = ([real_user, user, user], [real_group, group, group]);
+        let own = file.capabilities.unwrap_or_default();
+        let is_root = real_user == 0 || user == 0 && file.capabilities.is_none();
+        let granted = if is_root { self.bounding | self.inheritable } else { self.granted_by(own) };
+        let are_effective = own.are_effective || is_root && user == 0;
+        self.permitted = granted & if file.is_limited { self.permitted } else { ALL } | self.ambient;
+        self.effective = if are_effective { self.permitted } else { self.ambient };
+        self.keeps_capabilities = false;
+        let has_gained = real_user != 0 && (are_effective || self.permitted != self.ambient);
+        has_gained || user != real_user || group != real_group
     }
 }

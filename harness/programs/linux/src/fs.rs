@@ -9,8 +9,11 @@
 //!
 //! All paths are resolved here. Linux opens real files only for reading, and only for the supervisor.
 
+mod acl;
 mod attributes;
 mod content;
+mod extended;
+mod image;
 mod installed;
 mod layout;
 mod listings;
@@ -36,6 +39,8 @@ use stormglass_tracer::arch::Stat;
 
 pub(crate) use attributes::{Attributes, Change};
 pub(crate) use content::{Content, PAGE};
+pub use extended::is_extended_attribute;
+pub use image::{FileDetails, ImageDetails, SpecialFile};
 pub(crate) use installed::Given;
 pub use layout::is_visible;
 pub(crate) use layout::{Device, PROC, ROOT, TERMINALS};
@@ -52,7 +57,7 @@ pub(crate) use watches::Watches;
 
 use crate::clock::Nanos;
 use crate::credentials::{Capability, Credentials, Owners};
-use crate::interface::HostConfig;
+use crate::interface::{Failure, HostConfig};
 
 /// The number of a file. That of a file on the disk stays the same across boots.
 pub(crate) type Ino = u64;
@@ -98,6 +103,8 @@ pub(crate) struct Events {
     pub(crate) opened: Vec<(String, PathBuf)>,
     /// The same for the real folders that were listed.
     pub(crate) listed: Vec<(String, PathBuf)>,
+    /// A program has looked into a mounted folder that the supervisor cannot read.
+    pub(crate) unreadable: Option<Failure>,
 }
 
 #[derive(Clone, Debug)]
@@ -116,6 +123,16 @@ pub(crate) struct Inode {
     pub(crate) name: Vec<u8>,
     /// Its share of [`FileSystem::used`].
     used: u64,
+    identity: Option<Identity>,
+}
+
+/// What programs see of a file that has several inodes here: one for each name of a hard link in an image, or for each reader in `/proc`.
+#[derive(Clone, Copy, Debug)]
+struct Identity {
+    number: Ino,
+    links: u64,
+    /// Such a file claims to be empty.
+    is_generated: bool,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -148,6 +165,8 @@ pub(crate) struct Folder {
     /// Whether programs have changed its names, and whether they have listed them.
     pub(crate) is_changed: bool,
     is_listed: bool,
+    /// Whether it is a mounted folder that the supervisor cannot read.
+    is_unreadable: bool,
 }
 
 impl Inode {
@@ -164,6 +183,7 @@ impl Inode {
             parent: ROOT,
             name: Vec::new(),
             used: 0,
+            identity: None,
         }
     }
 
@@ -191,6 +211,11 @@ impl Inode {
 }
 
 impl FileSystem {
+    /// Whether files are as in older plans: without privileges, access control lists and the details of images.
+    pub(crate) fn is_simpler(&self) -> bool {
+        self.config.behaviours.containers_are_services
+    }
+
     /// Checks `R_OK`, `W_OK` and `X_OK`.
     pub(crate) fn allows(&self, ino: Ino, access: i32) -> Result<(), Errno> {
         let inode = self.inode(ino);
@@ -202,6 +227,13 @@ impl FileSystem {
         let allowed = match self.actor.has(Capability::OverridePermissions) {
             true => 0o6 | u32::from(inode.is_folder() || permissions & 0o111 != 0),
             false if self.actor.users[1] == owners.user => permissions >> 6,
+            // Linux ignores a list whose mask is empty.
+            false
+                if permissions & 0o070 != 0
+                    && let Some(acl) = inode.attributes.acl(acl::ACCESS) =>
+            {
+                if acl.allows(&self.actor, owners, access as u32) { 0o7 } else { 0 }
+            }
             false if self.actor.is_in(owners.group) => permissions >> 3,
             false => permissions,
         };
@@ -253,6 +285,28 @@ impl FileSystem {
     pub(crate) fn add_memory_file(&mut self, permissions: u32) -> Ino {
         let inode = Inode::new(Kind::File(Content::Bytes(Vec::new())), Place::Memory, permissions, self.now);
         self.add_anonymous(inode.owned_by(self.actor.owners()))
+    }
+
+    /// Adds the text that a file of `/proc` has for one reader.
+    pub(crate) fn add_generated(&mut self, of: Ino, text: Vec<u8>) -> Ino {
+        let (mut inode, source) =
+            (Inode::new(Kind::File(Content::Bytes(text)), Place::ReadOnly, 0o444, self.now), self.inode(of));
+        if !self.is_simpler() {
+            (inode.attributes, inode.parent, inode.name) =
+                (source.attributes.clone(), source.parent, source.name.clone());
+            inode.identity = Some(Identity { number: of, links: source.links, is_generated: true });
+        }
+        self.add_anonymous(inode)
+    }
+
+    /// The file of `/proc` whose text this is.
+    pub(crate) fn generated_from(&self, ino: Ino) -> Option<&Inode> {
+        self.inodes.get(self.inode(ino).identity.filter(|it| it.is_generated)?.number)
+    }
+
+    /// The number by which programs know a file.
+    pub(crate) fn number(&self, ino: Ino) -> Ino {
+        self.inode(ino).identity.map_or(ino, |identity| identity.number)
     }
 
     /// The absolute path that a file had last, as text.
@@ -311,7 +365,9 @@ impl FileSystem {
         };
         let Attributes { permissions, owners, times, .. } = inode.attributes;
         let mode = inode.file_type() | permissions;
-        Stat { device, inode: ino, links, mode, owner: owners.user, special_device, len, times }
+        let (len, links) =
+            inode.identity.map_or((len, links), |it| (if it.is_generated { 0 } else { len }, it.links));
+        Stat { device, inode: self.number(ino), links, mode, owner: owners.user, special_device, len, times }
     }
 
     /// Converts the error of a fault.

@@ -14,7 +14,7 @@ use stormglass_core::reach::Inside;
 use stormglass_core::time::{Duration, Time};
 use stormglass_tracer::USER;
 
-use crate::fs::Listings;
+use crate::fs::{ImageDetails, Listings};
 use crate::net::{Neighbourhood, Packet};
 
 /// The settings of a machine.
@@ -68,6 +68,10 @@ pub struct HostConfig {
     pub date: Time,
     /// The files of a container. Programs then see neither layers nor the files of the computer.
     pub image: Option<Arc<ImageFiles>>,
+    /// What these files have beyond their content, owners and permissions.
+    pub image_details: Option<Arc<ImageDetails>>,
+    /// The files and folders of the computer that programs do not see.
+    pub hidden: Vec<PathBuf>,
     /// Outer ones come first.
     pub volumes: Vec<Volume>,
     /// Further lines of `/etc/hosts`.
@@ -171,6 +175,8 @@ impl Config {
                 listings: Listings::default(),
                 date: EPOCH,
                 image: None,
+                image_details: None,
+                hidden: Vec::new(),
                 volumes: Vec::new(),
                 names: Vec::new(),
                 assertion_files: Vec::new(),

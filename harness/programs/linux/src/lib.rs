@@ -56,6 +56,7 @@ pub use stormglass_tracer::arch::{
 #[doc(hidden)]
 pub mod internal {
     pub use crate::calls::reference_page;
+    pub use crate::fs::{FileDetails, ImageDetails, SpecialFile, is_extended_attribute};
     pub use crate::machine::containers;
     pub use crate::machine::disturbing::{awaits_syncs, connections_with, start_jitter};
     pub use crate::machine::scripting::{answer, finish_syncs};

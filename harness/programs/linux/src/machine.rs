@@ -330,6 +330,9 @@ impl Machine {
             notices.extend(events.opened.into_iter().map(|(path, real)| Notice::Opened(path, real)));
             notices.extend(events.listed.into_iter().map(|(path, real)| Notice::Listed(path, real)));
         }
+        if let Some(failure) = events.unreadable {
+            notices.push(Notice::Failed(failure));
+        }
         for name in network.take_unknown_names() {
             report.hinder(Obstacle::UnknownName(name.clone()));
             report.tell_once(name, Notice::UnknownName);

@@ -1,10 +1,10 @@
-//! The extended attributes of files. Only those of users can be set.
+//! The extended attributes of files.
 
 use nix::errno::Errno;
 
 use super::call::{Call, HERE, only};
 use super::{Abort, Arguments, Outcome, done};
-use crate::fs::{Change, Ino, Kind};
+use crate::fs::{Ino, Kind};
 
 const LONGEST_NAME: usize = 256;
 const LONGEST_VALUE: u64 = 1 << 16;
@@ -73,20 +73,18 @@ fn read_name(call: &Call<'_>, address: u64) -> Result<Vec<u8>, Errno> {
 }
 
 fn get(call: &Call<'_>, inode: Ino, name_at: u64, (address, room): (u64, u64)) -> Outcome {
-    let value = call.os.fs.inode(inode).attributes.extended.get(&read_name(call, name_at)?);
-    give(call, value.ok_or(Errno::ENODATA)?, address, room)
+    give(call, call.os.fs.extended(inode, &read_name(call, name_at)?)?, address, room)
 }
 
 fn list(call: &Call<'_>, inode: Ino, (address, room): (u64, u64)) -> Outcome {
-    let known = &call.os.fs.inode(inode).attributes.extended;
-    let names: Vec<u8> = known.keys().flat_map(|name| name.iter().copied().chain([0])).collect();
+    let names: Vec<u8> =
+        call.os.fs.extended_names(inode).flat_map(|name| name.iter().copied().chain([0])).collect();
     give(call, &names, address, room)
 }
 
 fn remove(call: &mut Call<'_>, inode: Ino, name_at: u64) -> Outcome {
     let name = read_name(call, name_at)?;
-    call.os.fs.inode(inode).attributes.extended.get(&name).ok_or(Errno::ENODATA)?;
-    done(call.os.fs.change(inode, Change::Extended(name, None)))
+    done(call.os.fs.change_extended(inode, (name, None), Some(true)))
 }
 
 /// Without any room, only the length is wanted.
@@ -100,18 +98,24 @@ fn give(call: &Call<'_>, bytes: &[u8], address: u64, room: u64) -> Outcome {
 }
 
 fn set(call: &mut Call<'_>, ino: Ino, name: Vec<u8>, (address, len): (u64, u64), flags: u64) -> Outcome {
-    let (flags, inode) = (only(flags, libc::XATTR_CREATE | libc::XATTR_REPLACE)?, call.os.fs.inode(ino));
-    if !name.starts_with(b"user.") {
-        return call.refuse(format!("the extended attribute {}", name.escape_ascii()), Errno::EOPNOTSUPP);
-    }
-    match inode.attributes.extended.contains_key(&name) {
+    let (flags, fs) = (only(flags, libc::XATTR_CREATE | libc::XATTR_REPLACE)?, &call.os.fs);
+    match fs.inode(ino).kind {
+        _ if fs.is_simpler() && !name.starts_with(b"user.") => {
+            return call.refuse(format!("the extended attribute {}", name.escape_ascii()), Errno::EOPNOTSUPP);
+        }
         _ if len > LONGEST_VALUE => return Err(Errno::E2BIG.into()),
-        _ if !matches!(inode.kind, Kind::File(_) | Kind::Folder(_)) => return Err(Errno::EPERM.into()),
-        true if flags & libc::XATTR_CREATE != 0 => return Err(Errno::EEXIST.into()),
-        false if flags & libc::XATTR_REPLACE != 0 => return Err(Errno::ENODATA.into()),
+        Kind::File(_) | Kind::Folder(_) => {}
+        _ if fs.is_simpler() => return Err(Errno::EPERM.into()),
         _ => {}
     }
+    let must_exist = match flags {
+        0 => None,
+        libc::XATTR_CREATE => Some(false),
+        libc::XATTR_REPLACE => Some(true),
+        // No attribute meets both demands.
+        _ => Some(!fs.inode(ino).attributes.extended.contains_key(&name)),
+    };
     let mut value = vec![0; len as usize];
     call.memory.read(address, &mut value)?;
-    Ok(call.os.fs.change(ino, Change::Extended(name, Some(value))).map(|()| 0)?)
+    done(call.os.fs.change_extended(ino, (name, Some(value)), must_exist))
 }

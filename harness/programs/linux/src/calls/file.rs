@@ -201,6 +201,9 @@ pub(super) fn write_bytes(
     flags: i32,
 ) -> Result<Range<u64>, Errno> {
     let (inode, current) = position(call, id);
+    if super::open::name_thread(call, inode, bytes)? {
+        return Ok(current..current + bytes.len() as u64);
+    }
     let appends = call.open(id).flags & libc::O_APPEND != 0 || flags & libc::RWF_APPEND != 0;
     let start = if appends { call.os.fs.len(inode) } else { offset.unwrap_or(current) };
     let allowed = limits::fitting(call, start, bytes.len() as u64)? as usize;

@@ -90,7 +90,8 @@ fn make(call: &mut Call<'_>, (folder, path): At, mode: u32) -> Result<(), Errno>
         libc::S_IFSOCK => Kind::Socket,
         _ => Kind::File(Content::Bytes(Vec::new())),
     };
-    let (found, permissions) = (call.find(folder, path, Follow::Never)?, mode & !call.own_process().umask);
+    let found = call.find(folder, path, Follow::Never)?;
+    let permissions = super::open::masked(call, found.folder, mode);
     let name = found.free(mode & libc::S_IFMT == libc::S_IFDIR)?;
     let is_observed = super::logs::is_observed_name(call, name);
     super::logs::change(call, is_observed, |fs| fs.create(name, kind, permissions)).map(drop)

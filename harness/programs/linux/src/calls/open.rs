@@ -10,7 +10,7 @@ use super::call::{Call, HERE, OnSignal, only};
 use super::{Arguments, Outcome, Wait, terminal};
 use crate::credentials::Capability;
 use crate::descriptors::{FileId, Object, Pipe};
-use crate::fs::{Content, Ino, Inode, Kind, PROC, Place, TERMINALS, is_shared};
+use crate::fs::{Content, Ino, Kind, PROC, TERMINALS, is_shared};
 use crate::paths::Follow;
 use crate::proc::{self, Destination};
 
@@ -111,7 +111,7 @@ fn open(call: &mut Call<'_>, folder: u64, path: u64, flags: i32, mode: u32) -> O
         Some(inode) => open_existing(call, inode, flags)?,
         None if flags & O_CREAT == 0 => return Err(Errno::ENOENT.into()),
         None => {
-            let permissions = mode & !call.own_process().umask;
+            let permissions = masked(call, found.folder, mode);
             let (name, empty) = (found.free(false)?, Kind::File(Content::Bytes(Vec::new())));
             let is_observed = super::logs::is_observed_name(call, name);
             let inode = super::logs::change(call, is_observed, |fs| fs.create(name, empty, permissions))?;
@@ -125,6 +125,12 @@ fn open(call: &mut Call<'_>, folder: u64, path: u64, flags: i32, mode: u32) -> O
     call.install(file, flags)
 }
 
+/// The permissions of a file that the caller creates in a folder.
+pub(super) fn masked(call: &mut Call<'_>, folder: Ino, mode: u32) -> u32 {
+    let umask = call.own_process().umask;
+    call.os.fs.masked(folder, mode, umask)
+}
+
 /// Creates a file in a folder that gets a name only by `linkat`.
 fn open_unnamed(call: &mut Call<'_>, (folder, path): (u64, u64), flags: i32, mode: u32) -> Outcome {
     let folder = call.find(folder, path, Follow::Yes)?.existing()?;
@@ -133,7 +139,7 @@ fn open_unnamed(call: &mut Call<'_>, (folder, path): (u64, u64), flags: i32, mod
         false => return Err(Errno::ENOTDIR.into()),
         true => call.free_descriptor(0)?,
     };
-    let (name, permissions) = (if flags & O_EXCL == 0 { "" } else { "#" }, mode & !call.own_process().umask);
+    let (name, permissions) = (if flags & O_EXCL == 0 { "" } else { "#" }, masked(call, folder, mode));
     let inode = call.os.fs.create_unnamed(
         (folder, name.as_bytes()),
         Kind::File(Content::Bytes(Vec::new())),
@@ -183,12 +189,16 @@ fn open_existing(call: &mut Call<'_>, mut ino: Ino, flags: i32) -> Result<FileId
         Kind::Fifo => allowed.and_then(|()| fifo(call, ino, flags))?,
         Kind::File(_) => return allowed.and_then(|()| open_regular(call, ino, flags, writes)),
         &Kind::Proc(entry) => {
-            allowed?;
+            // The C library names another thread by writing this file.
+            let is_own_name = matches!(entry, proc::Entry::Text(id, _, "comm") if id == call.process);
+            if !is_own_name || call.os.fs.is_simpler() {
+                allowed?;
+            }
             if let Some(Destination::Open(file)) = entry.destination(call.os, call.process) {
                 return reopen(call, file, flags);
             }
-            let text = Kind::File(Content::Bytes(entry.text(call.os).ok_or(Errno::ENOENT)?));
-            ino = call.os.fs.add_anonymous(Inode::new(text, Place::ReadOnly, 0o444, call.os.fs.now));
+            let text = entry.text(call.os).ok_or(Errno::ENOENT)?;
+            ino = call.os.fs.add_generated(ino, text);
             Object::File { offset: 0 }
         }
     };
@@ -212,6 +222,18 @@ fn open_regular(call: &mut Call<'_>, ino: Ino, flags: i32, writes: bool) -> Resu
         call.os.files.get_mut(file).has_truncated = had_data;
     }
     Ok(file)
+}
+
+/// Renames a thread if this open file is its `comm`. Returns whether it is.
+pub(super) fn name_thread(call: &mut Call<'_>, ino: Ino, name: &[u8]) -> Result<bool, Errno> {
+    let Some(&Kind::Proc(proc::Entry::Text(_, thread, "comm"))) =
+        call.os.fs.generated_from(ino).map(|it| &it.kind)
+    else {
+        return Ok(false);
+    };
+    let thread = call.os.tasks.threads.get_mut(&thread).ok_or(Errno::ESRCH)?;
+    thread.name = name.iter().copied().take_while(|&byte| byte != 0).take(15).collect();
+    Ok(true)
 }
 
 /// Opens `/proc/self/fd/N` for a file that is not in the tree.
@@ -276,7 +298,8 @@ fn list(call: &mut Call<'_>, id: FileId, address: u64, size: usize) -> Outcome {
             });
         }
         let entries = [(b".".to_vec(), ino), (b"..".to_vec(), fs.inode(ino).parent)].into_iter().chain(named);
-        let entries = entries.map(|(name, child)| (name, child, fs.inode(child).file_type())).collect();
+        let entries =
+            entries.map(|(name, child)| (name, fs.number(child), fs.inode(child).file_type())).collect();
         call.os.files.get_mut(id).object = Object::Folder { offset, entries };
     }
     let Object::Folder { offset, entries } = &mut call.os.files.get_mut(id).object else { return Ok(0) };

@@ -245,6 +245,9 @@ fn control(call: &mut Call<'_>, option: i32, argument: u64) -> Outcome {
         }
         // These only concern what the simulation does not have.
         libc::PR_SET_VMA | libc::PR_SET_PTRACER => {}
+        libc::PR_GET_NO_NEW_PRIVS if !call.os.fs.is_simpler() => {
+            return Ok(call.own_process().settings.contains_key(&libc::PR_SET_NO_NEW_PRIVS).into());
+        }
         _ if SETTINGS.iter().any(|it| it.0 == option) => {
             call.own_process().settings.insert(option, argument);
         }

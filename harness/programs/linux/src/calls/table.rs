@@ -179,9 +179,9 @@ pub(super) static TABLE: &[Entry] = &[
     supported(sethostname, machine::sys_sethostname),
     supported(gettid, process::sys_gettid).shows(""),
     partial(readahead, file::sys_fadvise64, ADVICE),
-    partial(setxattr, extended_attributes::sys_setxattr, USER_ATTRIBUTES).shows("path:s name:s"),
-    partial(lsetxattr, extended_attributes::sys_lsetxattr, USER_ATTRIBUTES).shows("path:s name:s"),
-    partial(fsetxattr, extended_attributes::sys_fsetxattr, USER_ATTRIBUTES).shows("fd:fd name:s"),
+    supported(setxattr, extended_attributes::sys_setxattr).shows("path:s name:s"),
+    supported(lsetxattr, extended_attributes::sys_lsetxattr).shows("path:s name:s"),
+    supported(fsetxattr, extended_attributes::sys_fsetxattr).shows("fd:fd name:s"),
     supported(getxattr, extended_attributes::sys_getxattr).shows("path:s name:s"),
     supported(lgetxattr, extended_attributes::sys_lgetxattr).shows("path:s name:s"),
     supported(fgetxattr, extended_attributes::sys_fgetxattr).shows("fd:fd name:s"),
@@ -321,7 +321,6 @@ const FILE_IDS: &str = "The id does not change; files always see the effective o
 const NO_DEVICES: &str = "Devices cannot be created.";
 const SCHEDULING: &str = "The value is remembered, but does not affect scheduling.";
 const NO_TUNING: &str = "Changes are refused.";
-const USER_ATTRIBUTES: &str = "Only names that begin with `user.` can be set.";
 const NO_PROCESSOR_CLOCKS: &str = "It fails for clocks of processor time and alarm clocks.";
 const ADVICE: &str = "It checks its descriptor, and has no effect.";
 const TRANSFER_FLAGS: &str =

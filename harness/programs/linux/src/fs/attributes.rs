@@ -4,6 +4,8 @@ use std::collections::BTreeMap;
 
 use nix::errno::Errno;
 
+use super::acl::ACCESS;
+use super::extended::CAPABILITIES;
 use super::{FileSystem, Ino, Kind};
 use crate::clock::{Nanos, SECOND};
 use crate::credentials::{Capability, Owners};
@@ -36,6 +38,26 @@ impl Attributes {
         Attributes { permissions, owners, times: [created; 3], extended: BTreeMap::new(), version: 0 }
     }
 
+    /// Makes a change without any check, and without a new time.
+    pub(super) fn apply(&mut self, change: Change) {
+        match change {
+            Change::Permissions(permissions) => {
+                self.permissions = permissions & 0o7777;
+                if let Some(acl) = self.acl(ACCESS) {
+                    self.extended.insert(ACCESS.to_vec(), acl.with_permissions(permissions).bytes());
+                }
+            }
+            Change::Owners(user, group) => {
+                let old = self.owners;
+                self.owners = Owners { user: user.unwrap_or(old.user), group: group.unwrap_or(old.group) };
+            }
+            Change::Times(times) => {
+                self.times.iter_mut().zip(times).for_each(|(old, new)| *old = new.unwrap_or(*old));
+            }
+            Change::Extended(name, value) => self.set_extended(name, value),
+        }
+    }
+
     pub(super) const fn modify(&mut self, now: Nanos) {
         self.times[1] = now;
         self.change(now);
@@ -53,20 +75,11 @@ impl FileSystem {
         let (now, inode) = (self.now, self.inode_mut(ino));
         let is_file = matches!(inode.kind, Kind::File(_));
         let attributes = &mut inode.attributes;
-        match change {
-            Change::Permissions(permissions) => attributes.permissions = permissions & 0o7777,
-            Change::Owners(user, group) => {
-                let old = attributes.owners;
-                attributes.owners =
-                    Owners { user: user.unwrap_or(old.user), group: group.unwrap_or(old.group) };
-                attributes.permissions &= if is_file { !(libc::S_ISUID | libc::S_ISGID) } else { !0 };
-            }
-            Change::Times(times) => {
-                attributes.times.iter_mut().zip(times).for_each(|(old, new)| *old = new.unwrap_or(*old));
-            }
-            Change::Extended(name, Some(value)) => drop(attributes.extended.insert(name, value)),
-            Change::Extended(name, None) => drop(attributes.extended.remove(&name)),
+        if is_file && matches!(change, Change::Owners(..)) {
+            attributes.permissions &= !(libc::S_ISUID | libc::S_ISGID);
+            attributes.extended.remove(CAPABILITIES);
         }
+        attributes.apply(change);
         attributes.change(now);
         self.record(&[], &[ino]);
         self.announce(ino, libc::IN_ATTRIB);
@@ -87,7 +100,9 @@ impl FileSystem {
             Change::Times(times) if times == [Some(self.now); 2] && !actor.owns(owners) => {
                 return self.allows(ino, libc::W_OK);
             }
-            Change::Extended(..) => return self.allows(ino, libc::W_OK),
+            Change::Extended(..) if self.is_simpler() => return self.allows(ino, libc::W_OK),
+            // Each kind of name has rules of its own, which `change_extended` checks.
+            Change::Extended(..) => true,
             Change::Permissions(_) | Change::Times(_) => actor.owns(owners),
         };
         if is_allowed { Ok(()) } else { Err(Errno::EPERM) }

@@ -252,6 +252,7 @@ impl FileSystem {
         inode.used = after;
         inode.attributes.modify(now);
         *self.used_with(ino) = *self.used_with(ino) - before + after;
+        self.remove_privileges(ino);
         self.mark_unsynced(ino);
         self.announce(ino, libc::IN_MODIFY);
     }

@@ -9,16 +9,17 @@ use std::os::unix::ffi::{OsStrExt, OsStringExt};
 use std::os::unix::fs::{FileExt, MetadataExt};
 use std::path::{Path, PathBuf};
 use std::rc::Rc;
-use std::sync::Arc;
 
 use nix::errno::Errno;
+use nix::unistd::{AccessFlags, access};
 use stormglass_core::random::mix;
 
+use super::image::Image;
 use super::shared::SHARED;
 use super::{Content, FileSystem, Folder, Ino, Inode, Kind, Place, ROOT, errno};
 use crate::clock::{Nanos, SECOND};
 use crate::credentials::Owners;
-use crate::interface::{Failure, ImageFiles};
+use crate::interface::Failure;
 
 /// Real files that differ between computers, and that programs read without being told to.
 const HIDDEN: [&str; 10] = [
@@ -42,7 +43,7 @@ pub(super) struct Real {
     /// Whether it is a mount or in a layer. The time of such a file would tell when it was checked out or unpacked.
     pub(super) is_mounted: bool,
     /// The image of which it is a part. Its files have their own times, owners and permissions.
-    pub(super) image: Option<Arc<ImageFiles>>,
+    pub(super) image: Option<Image>,
 }
 
 impl Real {
@@ -167,14 +168,6 @@ impl FileSystem {
         Owners { user: self.config.user.id, group: self.config.user.group }
     }
 
-    /// The folder that the image has at this path, if no link leads to it.
-    pub(super) fn in_image(&self, path: &OsStr) -> Option<Real> {
-        let image = self.config.image.as_ref()?;
-        let path: PathBuf = image.root.iter().chain(Path::new(path).iter().skip(1)).collect();
-        let is_plain = path.is_dir() && path.canonicalize().is_ok_and(|real| real == path);
-        is_plain.then(|| Real { path, is_mounted: false, image: Some(image.clone()) })
-    }
-
     /// Enters a file into a folder, whose place it gets. `salt` tells it from other files that have had its name.
     fn install(&mut self, folder: Ino, name: &[u8], inode: Inode, salt: u64) -> Ino {
         let ino = number_of(folder, name, salt);
@@ -200,8 +193,18 @@ impl FileSystem {
         if let Some(ino) = self.mounted(parent, name).or_else(|| folder.entries.get(name).copied()) {
             return Some(ino);
         }
-        let inode = self.real_child(folder, name).filter(|_| !folder.covered.contains(name))?;
-        Some(self.install(parent, name, inode, 0))
+        let inode = self.real_child(folder, name).filter(|_| !folder.covered.contains(name));
+        self.check_readable(parent);
+        Some(self.install(parent, name, inode?, 0))
+    }
+
+    /// Stops the machine if programs would take an unreadable folder of a volume for an empty one.
+    fn check_readable(&mut self, ino: Ino) {
+        if let Kind::Folder(Folder { is_unreadable: true, real, .. }) = &self.inode(ino).kind
+            && self.volume_of(ino) != ROOT
+        {
+            self.events.unreadable = Some(unreadable(&real[0].path, &self.path_text(ino)));
+        }
     }
 
     pub(super) fn real_child(&self, folder: &Folder, name: &[u8]) -> Option<Inode> {
@@ -210,7 +213,8 @@ impl FileSystem {
             image: real.image.clone(),
             ..*real
         };
-        self.real_inode(folder.real.iter().map(inside))
+        let special = || self.special_inode(&inside(folder.real.first().filter(|it| it.image.is_some())?));
+        self.real_inode(folder.real.iter().map(inside)).or_else(special)
     }
 
     /// The entries of a folder, ordered by name.
@@ -222,6 +226,10 @@ impl FileSystem {
             for name in &*self.config.listings.of(&real.path) {
                 self.child(ino, name.as_bytes());
             }
+            for name in real.image.iter().flat_map(|image| image.special_names(&real.path)) {
+                self.child(ino, &name);
+            }
+            self.check_readable(ino);
             self.events.listed.push((self.path_text(ino), real.path));
         }
         let Kind::Folder(folder) = &self.inode(ino).kind else { return Vec::new() };
@@ -256,7 +264,8 @@ impl FileSystem {
             (inode.kind, inode.used) = (Kind::File(content), len);
             *self.used_with(ino) += len;
         }
-        self.inode_mut(ino).is_installed = false;
+        let inode = self.inode_mut(ino);
+        (inode.is_installed, inode.identity) = (false, None);
         if is_named {
             self.cover(folder, &name);
             self.record_durably((folder, &name), ino);
@@ -295,17 +304,19 @@ impl FileSystem {
     pub(super) fn real_inode(&self, candidates: impl Iterator<Item = Real>) -> Option<Inode> {
         let mut existing = candidates
             .filter(|real| !HIDDEN.iter().any(|path| real.path == Path::new(path)))
+            .filter(|real| !self.config.hidden.contains(&real.path))
             .filter_map(|real| Some((real.path.symlink_metadata().ok()?, real)));
         let (about, real) = existing.next()?;
         let modified = (!real.is_mounted && about.is_file()).then(|| about.mtime().saturating_mul(SECOND));
-        let of_image = real.image.as_ref().map(|image| {
-            real.path.strip_prefix(&image.root).ok().and_then(|inside| image.attributes.get(inside)).copied()
-        });
+        let of_image = real.image.clone().map(|image| (image, real.path.clone()));
         let mut inode = match about.mode() & libc::S_IFMT {
             libc::S_IFDIR => {
                 let below = existing.filter(|(about, _)| about.is_dir()).map(|(_, real)| real);
+                let is_unreadable = real.is_mounted
+                    && !self.is_simpler()
+                    && access(&real.path, AccessFlags::R_OK | AccessFlags::X_OK).is_err();
                 let real = [real].into_iter().chain(below).collect();
-                self.installed_inode(Kind::Folder(Folder { real, ..Folder::default() }), 0o755)
+                self.installed_inode(Kind::Folder(Folder { real, is_unreadable, ..Folder::default() }), 0o755)
             }
             libc::S_IFLNK => self
                 .installed_inode(Kind::Link(real.path.read_link().ok()?.into_os_string().into_vec()), 0o777),
@@ -318,15 +329,16 @@ impl FileSystem {
             }
             _ => return None,
         };
+        inode.attributes.times = modified.map_or(inode.attributes.times, |time| [time; 3]);
         match of_image {
-            Some(Some([user, group, permissions])) => {
-                (inode.attributes.owners, inode.attributes.permissions) =
-                    (Owners { user, group }, permissions);
-            }
-            Some(None) => inode.attributes.owners = Owners::default(),
+            Some((image, path)) => image.describe(&path, &mut inode),
             None => inode.attributes.owners = self.owners_of_given(),
         }
-        inode.attributes.times = modified.map_or(inode.attributes.times, |time| [time; 3]);
         Some(inode)
     }
+}
+
+pub(super) fn unreadable(real: &Path, path: &str) -> Failure {
+    let why = "your user may not read it; change its permissions, or mount a copy";
+    Failure::new(format!("cannot show {} as {path}: {why}", real.display()))
 }

@@ -54,6 +54,9 @@ const LINKS: [(&str, &str); 10] = [
 /// An image has its own, or none.
 const OF_IMAGES: [&str; 3] = ["/etc/nsswitch.conf", "/etc/passwd", "/etc/group"];
 
+/// An image may have its own. Docker replaces or hides the other built-in files too.
+const UNLESS_IN_IMAGE: [&str; 3] = ["/var/run", "/var/lock", "/etc/machine-id"];
+
 const DEVICES: [(&str, Device); 7] = [
     ("null", Device::Null),
     ("zero", Device::Zero),
@@ -77,6 +80,13 @@ pub(crate) enum Device {
 }
 
 impl Device {
+    /// The one that a node with this number stands for, wherever that node is.
+    pub(super) fn with_number(number: u64) -> Option<Device> {
+        const BLOCKING_RANDOM: u64 = 1 << 8 | 8;
+        let known = DEVICES.into_iter().map(|(_, device)| device).find(|device| device.number() == number);
+        known.or((number == BLOCKING_RANDOM).then_some(Device::Random))
+    }
+
     /// Its major and minor number.
     pub(crate) const fn number(self) -> u64 {
         let (major, minor) = match self {
@@ -151,6 +161,8 @@ impl FileSystem {
     fn add_folders(&mut self, config: &Config) {
         let is_layered = !config.host.behaviours.only_data_is_on_disk;
         let root = if is_layered { Place::Disk } else { Place::ReadOnly };
+        // Where an image has a link or a file, neither that folder nor those inside it are built in.
+        let mut replaced = Vec::new();
         for (ino, (path, place)) in (ROOT..).zip([("/", root)].into_iter().chain(FOLDERS)) {
             let has_layers =
                 ino == ROOT || is_layered && (path.starts_with("/var") || path.starts_with("/run"));
@@ -167,13 +179,17 @@ impl FileSystem {
                 config.host.image.is_some() && place != Place::ReadOnly && !path.starts_with("/dev");
             let place = if is_of_image { Place::Disk } else { place };
             if is_of_image {
+                replaced
+                    .extend((self.in_image(path.as_ref()).is_none() && self.image_has(path)).then_some(path));
                 let own = self.real_inode(self.in_image(path.as_ref()).into_iter());
                 inode = own.unwrap_or(Inode { kind: Kind::Folder(Folder::default()), ..inode });
             }
             inode.place = if place == Place::Disk && !config.has_disk { Place::Memory } else { place };
             inode.links = u64::from(ino == ROOT);
             self.inodes.insert(ino, inode);
-            if let Some((above, name)) = path.rsplit_once('/').filter(|_| ino != ROOT) {
+            if let Some((above, name)) = path.rsplit_once('/').filter(|_| ino != ROOT)
+                && !replaced.iter().any(|other| Path::new(path).starts_with(other))
+            {
                 let above =
                     self.install_folders(above.as_bytes()).expect("each built-in folder follows its parent");
                 self.attach(above, name.as_bytes(), ino);
@@ -202,7 +218,9 @@ impl FileSystem {
             );
         }
         for (path, kind, permissions) in files {
-            if config.host.image.is_some() && OF_IMAGES.contains(&&path[..]) {
+            if config.host.image.is_some() && OF_IMAGES.contains(&&path[..])
+                || UNLESS_IN_IMAGE.contains(&&path[..]) && self.image_has(&path)
+            {
                 continue;
             }
             let inode = self.installed_inode(kind, permissions);

@@ -3,7 +3,7 @@
 use nix::errno::Errno;
 use stormglass_core::disk::DiskError;
 
-use super::{Content, FIRST_ON_DISK, FileSystem, Ino, Inode, Kind, Place, ROOT, is_shared};
+use super::{Content, FIRST_ON_DISK, FileSystem, Ino, Inode, Kind, Place, ROOT, acl, is_shared};
 
 /// A name in a folder.
 pub(super) type Name<'a> = (Ino, &'a [u8]);
@@ -44,7 +44,7 @@ impl FileSystem {
             owners.group = above.attributes.owners.group;
             permissions |= if matches!(kind, Kind::Folder(_)) { libc::S_ISGID } else { 0 };
         }
-        let place = above.place;
+        let (place, default) = (above.place, above.attributes.acl(acl::DEFAULT));
         let ino = if is_shared(folder) {
             self.inodes.shared.next_number()
         } else {
@@ -57,7 +57,11 @@ impl FileSystem {
             let id = self.disk.open_sparse(&name).map_err(|error| self.failed(&error))?;
             *content = Content::on_disk(id, name);
         }
-        let inode = Inode::new(kind, place, permissions & 0o7777, self.now).owned_by(owners);
+        let mut inode = Inode::new(kind, place, permissions & 0o7777, self.now).owned_by(owners);
+        if let Some(default) = default.filter(|_| !matches!(inode.kind, Kind::Link(_))) {
+            let is_folder = inode.is_folder();
+            inode.attributes.inherit(default, is_folder);
+        }
         self.inodes.insert(ino, Inode { parent: folder, name: name.to_vec(), ..inode });
         Ok(ino)
     }

@@ -2,7 +2,7 @@
 //!
 //! | key | value |
 //! |---|---|
-//! | `inode 102` | the attributes, and the name on the disk or the target of a link |
+//! | `inode 102` | the attributes, and the name on the disk, the target of a link or the number of a device |
 //! | `name 101 wal` | `102`, or `-` if an installed file was removed |
 //! | `synced 102` | the attributes at the last sync of the file, which does not wait for earlier changes of names |
 //! | `folder 4504` | the path of an installed folder that other records name |
@@ -12,7 +12,7 @@ use std::fmt::Write;
 use std::str::FromStr;
 
 use super::names::Name;
-use super::{Attributes, Content, FIRST_IN_MEMORY, FileSystem, Folder, Ino, Inode, Kind, Place};
+use super::{Attributes, Content, Device, FIRST_IN_MEMORY, FileSystem, Folder, Ino, Inode, Kind, Place};
 use crate::credentials::Owners;
 
 type Record = (Vec<u8>, Option<Vec<u8>>);
@@ -71,11 +71,12 @@ impl FileSystem {
         self.record_path(ino);
         let inode = self.inode(ino);
         let rest = match &inode.kind {
-            Kind::File(Content::Disk(file)) => file.name.as_bytes(),
-            Kind::Link(target) => target,
-            _ => &[],
+            Kind::File(Content::Disk(file)) => file.name.clone().into(),
+            Kind::Link(target) => target.clone(),
+            Kind::Device(device) => device.number().to_string().into(),
+            _ => Vec::new(),
         };
-        let value = || [encode(inode.file_type(), &inode.attributes).as_bytes(), b" ", rest].concat();
+        let value = || [encode(inode.file_type(), &inode.attributes).as_bytes(), b" ", &rest].concat();
         (format!("inode {ino}").into(), (inode.links > 0).then(value))
     }
 
@@ -161,6 +162,9 @@ impl FileSystem {
             libc::S_IFLNK => Kind::Link(rest.to_vec()),
             libc::S_IFSOCK => Kind::Socket,
             libc::S_IFIFO => Kind::Fifo,
+            libc::S_IFCHR if let Some(device) = number(Some(rest)).and_then(Device::with_number) => {
+                Kind::Device(device)
+            }
             _ => {
                 let name = String::from_utf8_lossy(rest).into_owned();
                 let Some(id) = self.disk.file(&name) else { return };

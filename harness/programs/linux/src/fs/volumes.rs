@@ -6,7 +6,7 @@ use std::os::unix::ffi::OsStrExt;
 
 use nix::errno::Errno;
 
-use super::installed::{Real, number_of};
+use super::installed::{Real, number_of, unreadable};
 use super::shared::SHARED;
 use super::{FileSystem, Folder, Ino, Inode, Kind, Place, ROOT, errno};
 use crate::interface::{Failure, Volume};
@@ -32,6 +32,11 @@ impl FileSystem {
         } else {
             self.root_of(volume, (folder, &name), has_disk).map_err(failed)?
         };
+        if let (Kind::Folder(Folder { is_unreadable: true, .. }), Some(from)) =
+            (&self.inode(root).kind, &volume.from)
+        {
+            return Err(unreadable(from, &volume.path));
+        }
         self.mounts.retain(|old| (old.folder, &old.name) != (folder, &name));
         self.mounts.push(Mount { folder, name, root, is_read_only: volume.is_read_only });
         self.name_volumes();

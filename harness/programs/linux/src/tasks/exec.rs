@@ -28,6 +28,7 @@ pub(crate) struct Loaded {
     real: stormglass_tracer::Thread,
     program: Program,
     name: Vec<u8>,
+    credentials: Rc<Credentials>,
 }
 
 /// Loads the file `ino`, which the process has named `path`. A script loads its interpreter, relative to `folder`.
@@ -46,7 +47,10 @@ pub(crate) fn load(
         }
         os.fs.allows(ino, libc::X_OK)?;
         let Some(words) = interpreter(&os.fs.read(ino, 0, 256)?) else {
-            let (real, loader) = load_binary(os, (process, ino), &arguments, environment)?;
+            let settings = os.tasks.processes.get(&process).map(|it| &it.settings);
+            let may_gain = settings.is_none_or(|it| !it.contains_key(&libc::PR_SET_NO_NEW_PRIVS));
+            let (credentials, is_secure) = os.fs.credentials_for(ino, may_gain)?;
+            let (real, loader) = load_binary(os, (process, ino), &credentials, &arguments, environment)?;
             let stack = real.registers().stack_pointer();
             let [count, arguments_address] = real.memory().words(stack)?;
             os.fs.hold(ino);
@@ -61,7 +65,10 @@ pub(crate) fn load(
                 libraries: Vec::new(),
                 counted: Default::default(),
             };
-            return Ok(Loaded { real, program, name });
+            if is_secure {
+                mark_secure(real.memory(), program.auxiliary)?;
+            }
+            return Ok(Loaded { real, program, name, credentials: Rc::new(credentials) });
         };
         let script = std::mem::replace(&mut path, words.first().ok_or(Errno::ENOEXEC)?.clone());
         let text = |bytes: &[u8]| String::from_utf8_lossy(bytes).into_owned();
@@ -74,6 +81,17 @@ pub(crate) fn load(
         arguments.splice(..arguments.len().min(1), words);
     }
     Err(Errno::ELOOP.into())
+}
+
+/// Tells the loader of a program that it must distrust the environment. `auxiliary` is the address of its auxiliary vector.
+fn mark_secure(memory: stormglass_tracer::Memory, mut auxiliary: u64) -> Result<(), Errno> {
+    loop {
+        match memory.words(auxiliary)? {
+            [libc::AT_NULL] => return Ok(()),
+            [libc::AT_SECURE] => return memory.write_words(auxiliary + 8, [1]),
+            _ => auxiliary += 16,
+        }
+    }
 }
 
 /// The interpreter of a script, and its only argument if it has one. `None` if the bytes begin no script.
@@ -91,6 +109,7 @@ fn interpreter(start: &[u8]) -> Option<Vec<Vec<u8>>> {
 fn load_binary(
     os: &mut Os,
     (process, ino): (Id, Ino),
+    Credentials { users, groups, .. }: &Credentials,
     arguments: &[CString],
     environment: &[CString],
 ) -> Result<(stormglass_tracer::Thread, Option<Ino>), Abort> {
@@ -105,7 +124,6 @@ fn load_binary(
     }
     let random = os.random_bytes(16).try_into().expect("sixteen bytes were drawn");
     let program = stormglass_tracer::Program { file: &file, image: &image, arguments, environment, random };
-    let Credentials { users, groups, .. } = *os.fs.actor;
     let (loader, loader_file) = loader.unzip();
     match os.tracer.spawn_as(&program, loader_file.as_deref(), [users[0], users[1], groups[0], groups[1]]) {
         Ok(real) => Ok((real, loader)),
@@ -124,7 +142,7 @@ pub(crate) fn replace_program(os: &mut Os, caller: Id, loaded: Loaded) {
     }
     os.tasks.threads.insert(id, Thread { scheduling, ..Thread::new(loaded.real, id, signals, loaded.name) });
     let process = os.tasks.process_mut(id);
-    Rc::make_mut(&mut process.credentials).exec();
+    process.credentials = loaded.credentials;
     let old = std::mem::replace(&mut process.program, loaded.program);
     process.signals.exec();
     for file in process.descriptors.take_where(|_, descriptor| descriptor.closes_on_exec) {
@@ -190,7 +208,7 @@ pub(crate) fn start_job(os: &mut Os, command: &Command) -> Result<Job, Failure> 
         },
         program: loaded.program,
         descriptors,
-        credentials: Rc::new(Credentials::of(&os.config.host.user)),
+        credentials: loaded.credentials,
         root: ROOT,
         folder,
         umask: 0o022,

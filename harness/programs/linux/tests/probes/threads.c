@@ -19,6 +19,15 @@ static void *change_the_process(void *unused) {
     return (void *)(long)(gettid() != getpid() ? file_with("file", "content") : -1);
 }
 
+CASE(one_thread_names_another) {
+    pthread_t thread = start_thread(pause_forever, NULL);
+    CODE(pthread_setname_np(thread, "worker"));
+    CODE(pthread_getname_np(thread, buffer, 16));
+    TEXT(buffer);
+    SHOW(write(MUST(open("/proc/self/comm", O_WRONLY | O_TRUNC)), "longer-than-fifteen", 19));
+    DATA(content_of("/proc/self/comm"));
+}
+
 CASE(threads_share_descriptors_and_folders) {
     DATA(read(join(start_thread(change_the_process, NULL)), buffer, 9));
     SHOW(access("file", F_OK));

@@ -16,13 +16,38 @@ macro_rules! probes {
     )*};
 }
 
-probes!(descriptors, files, names, mappings, pipes, polling);
+probes!(attributes, descriptors, files, names, mappings, pipes, polling);
 probes!(tcp_connections, tcp_streams, udp, unix_sockets);
 probes!(processes, signals, clocks, threads, machine, facilities, copies);
 
 #[test]
 fn a_static_program() {
     check_cases(&Probe::compile("machine", &["-static"]));
+}
+
+/// The parts of `attributes.c` that need root, and what they print on Linux.
+const AS_ROOT: [&str; 3] = ["as_root_names", "as_root_lists", "as_root_programs"];
+const PRINTED_AS_ROOT: &str = include_str!("../probes/attributes.as_root.txt");
+
+#[test]
+fn attributes_as_root() {
+    let probe = Probe::compile("attributes", &[]);
+    for folder in ["/data", "/tmp"] {
+        let run = |part| {
+            let mut world =
+                World::new(&probe, 0, 1, &|config| (config.host.user.id, config.host.user.group) = (0, 0));
+            world.start(SERVER, folder, &[part]);
+            world.finish(SERVER)
+        };
+        assert_eq!(differences(PRINTED_AS_ROOT, &AS_ROOT.map(run).concat(), SHOWN), "", "in {folder}");
+    }
+}
+
+#[test]
+#[ignore = "needs root with all capabilities: sudo cargo test -p stormglass-linux -- --ignored as_root"]
+fn linux_prints_what_is_recorded_as_root() {
+    let probe = Probe::compile("attributes", &[]);
+    assert_eq!(AS_ROOT.map(|part| probe.run_on_linux(&[part])).concat(), PRINTED_AS_ROOT);
 }
 
 #[test]
