@@ -63,25 +63,42 @@ pub(crate) fn translate(files: &Files, purpose: Use) -> Result<Translated, Usage
 pub(crate) fn unpack_images(params: &Table, out: &mut dyn Write) -> Result<usize, UsageError> {
     let Ok(settings) = stormglass_files::programs::Settings::read(params) else { return Ok(0) };
     let groups = || settings.program.values();
-    let versions = groups().flat_map(|group| group.versions.values()).map(|version| &version.image);
-    let others = versions
-        .chain(settings.client.iter().map(|it| &it.image))
+    let of_groups = groups().flat_map(|group| {
+        let versions = group.versions.values().map(|version| (&version.image, None));
+        let images = [(&group.image, group.build.as_ref())].into_iter().chain(versions);
+        images.map(|(image, build)| (image, build, Some(group.pull != Some(false))))
+    });
+    let others = (settings.client.iter().map(|it| &it.image))
         .chain(settings.script.iter().map(|it| &it.image))
         .chain(settings.checker.iter().map(|it| &it.image));
-    let all =
-        groups().map(|group| (&group.image, group.build.as_ref())).chain(others.map(|image| (image, None)));
-    let mut images = Vec::from_iter(all.filter_map(|(image, build)| Some((image.as_ref()?, build))));
-    // One service may build what others name.
-    images.sort_by_key(|&(name, build)| (build.is_none(), name));
+    let all = of_groups.chain(others.map(|image| (image, None, None)));
+    let mut images =
+        Vec::from_iter(all.filter_map(|(image, build, pull)| Some((image.as_ref()?, build, pull))));
+    // One service may build or pull what others name. Clients and scripts follow the services.
+    images.sort_by_key(|&(name, build, pull)| (build.is_none(), name, std::cmp::Reverse(pull)));
     let mut done = Vec::new();
-    for (name, build) in images {
+    for (name, build, pull) in images {
         if !done.contains(&name) {
-            stormglass_programs::unpack_image(name, build, false, out)
-                .map_err(|error| UsageError::new(error.to_string()))?;
+            let unpacked = crate::signals::while_unpacking(|| match pull {
+                Some(false) => stormglass_programs::internal::cache::unpack_local_image(name, build, out),
+                _ => stormglass_programs::unpack_image(name, build, false, out),
+            });
+            unpacked.map_err(|error| UsageError::new(error.to_string()))?;
             done.push(name);
         }
     }
     Ok(done.len())
+}
+
+/// Prepares the runs of a scenario: gets its images, and prints a note on each server that is used as it is installed.
+pub(crate) fn prepare(params: &Table) -> Result<(), UsageError> {
+    #[cfg(feature = "programs")]
+    for note in stormglass_programs::internal::cache::notes_on_installed(
+        &stormglass_files::internal::packages_in(params),
+    ) {
+        crate::output::notice(&format!("note: {note}"));
+    }
+    unpack_images(params, &mut std::io::stderr()).map(drop)
 }
 
 #[cfg(not(feature = "programs"))]

@@ -1,12 +1,13 @@
 //! The handlers of Ctrl-C and SIGTERM.
 //!
 //! After Ctrl-C, the current runs complete, and a second Ctrl-C ends the process. SIGTERM comes from a program that will not wait long, so it
-//! has time limits. A second SIGTERM does nothing, because `timeout` sends two: to the process and to its group.
+//! has time limits. A second SIGTERM does nothing, because `timeout` sends two: to the process and to its group. While packages or images are
+//! unpacked, both signals end the process as soon as its work folders are removed.
 
-use std::sync::atomic::Ordering;
-use std::sync::{Arc, PoisonError};
+use std::sync::atomic::{AtomicBool, AtomicUsize, Ordering};
+use std::sync::{Arc, LazyLock, PoisonError};
 
-use signal_hook::consts::SIGTERM;
+use signal_hook::consts::{SIGINT, SIGTERM};
 
 use crate::output::notice;
 use crate::stop::{IDLE, ON_FIRST_TASK, REQUESTED};
@@ -14,20 +15,45 @@ use crate::stop::{IDLE, ON_FIRST_TASK, REQUESTED};
 /// The exit code that shells report after Ctrl-C.
 const INTERRUPTED: i32 = 130;
 
+/// The number of the last signal, or 0.
+static CAUGHT: LazyLock<Arc<AtomicUsize>> = LazyLock::new(Arc::default);
+static IS_UNPACKING: AtomicBool = AtomicBool::new(false);
+
 /// Installs the signal handlers.
 pub(crate) fn handle_signals() {
     let interrupted = ctrlc::set_handler(|| {
         if IDLE.load(Ordering::Relaxed) || REQUESTED.swap(true, Ordering::Relaxed) {
             std::process::exit(INTERRUPTED);
         }
-        notice("\nstopping when the current runs are complete; press Ctrl-C again to stop immediately");
+        if !IS_UNPACKING.load(Ordering::Relaxed) {
+            notice("\nstopping when the current runs are complete; press Ctrl-C again to stop immediately");
+        }
     });
     let idle = signal_hook::flag::register_conditional_default(SIGTERM, Arc::clone(&IDLE));
     let terminated = signal_hook::flag::register(SIGTERM, Arc::clone(&REQUESTED));
     // Without handlers, signals end the process immediately.
     drop((interrupted, idle, terminated));
+    for signal in [SIGINT, SIGTERM].into_iter().filter(|_| cfg!(unix)) {
+        drop(signal_hook::flag::register_usize(signal, Arc::clone(&CAUGHT), signal as usize));
+    }
     #[cfg(unix)]
     ON_FIRST_TASK.lock().unwrap_or_else(PoisonError::into_inner).replace(|| drop(limit_time_after_sigterm()));
+}
+
+/// Runs code that changes the cache. A signal makes that code fail, and ends the process only afterwards.
+#[cfg(feature = "programs")]
+pub(crate) fn while_unpacking<T>(change: impl FnOnce() -> T) -> T {
+    stormglass_programs::internal::cache::stop_when(&CAUGHT);
+    IS_UNPACKING.store(true, Ordering::Relaxed);
+    let was_idle = IDLE.swap(false, Ordering::SeqCst);
+    let result = change();
+    IDLE.fetch_or(was_idle, Ordering::SeqCst);
+    match CAUGHT.load(Ordering::SeqCst) as i32 {
+        0 => IS_UNPACKING.store(false, Ordering::Relaxed),
+        SIGINT => std::process::exit(INTERRUPTED),
+        signal => drop(signal_hook::low_level::emulate_default_handler(signal)),
+    }
+    result
 }
 
 /// Starts the thread that waits for SIGTERM, and then enforces its time limits.

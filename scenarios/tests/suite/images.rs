@@ -1,9 +1,11 @@
 //! Images and Compose files, through the command.
 
 mod building;
+mod cache;
 mod giving_up;
 mod life;
 mod outside;
+mod parts;
 mod released;
 mod secrets;
 mod several_files;

@@ -133,6 +133,40 @@ fn an_installed_package_is_used_as_it_is() {
 }
 
 #[test]
+fn programs_do_not_see_the_settings_of_an_installed_server() {
+    let computer = Computer::new("'debian:a'", "ls /etc/dpkg; test -e /etc/debian_version; echo $?");
+    computer.write("cache/debian/a/files/etc/dpkg/own", "");
+    computer.write("cache/debian/a/accounts", "later hidden /etc/dpkg\nlater hidden /etc/debian_version\n");
+    assert_eq!(computer.log(""), ["own", "1"]);
+}
+
+#[test]
+fn an_older_plan_keeps_using_an_installed_package() {
+    let computer = Computer::new("'debian:dash'", "cat /etc/word; echo forbidden");
+    computer.write("cache/debian/dash/files/etc/word", "unpacked\n");
+    computer.write("cache/debian/dash/also-installed", "");
+    computer.run("replay s.toml --seed 0 --shrink --save plan.toml", 1);
+    assert!(computer.run("replay plan.toml --log info", 1).contains("logs unpacked"));
+    let plan = fs::read_to_string(computer.path("plan.toml")).unwrap();
+    computer.write("plan.toml", &plan.replace("format = 4", "format = 3"));
+    assert!(computer.run("replay plan.toml --log info", 1).contains("/etc/word: No such file"));
+}
+
+#[test]
+fn packages_are_listed_and_removed() {
+    let computer = Computer::new("", "true").with_package_managers();
+    computer.run("unpack debian:greeter/own conda:my-tool", 0);
+    assert!(computer.run("unpack --list", 0).contains("MB  debian:greeter/own (greeter 1.2)"));
+    computer.run("unpack --clean", 0);
+    assert!(computer.run("unpack --remove debian:greeter", 2).contains("the cache has no `debian:greeter`"));
+    computer.run("unpack --remove debian:greeter/own", 0);
+    assert_eq!((computer.names_in("cache/debian").len(), computer.names_in("cache/conda").len()), (0, 1));
+    computer.write("cache/conda/notes.txt", "not of Stormglass");
+    computer.run("unpack --clean --all", 0);
+    assert_eq!(computer.names_in("cache/conda"), ["notes.txt"]);
+}
+
+#[test]
 fn a_saved_plan_names_its_packages_and_notices_their_changes() {
     let computer = Computer::new("'debian:a'", "cat /etc/word");
     computer.write("cache/debian/a/files/etc/word", "forbidden\n");

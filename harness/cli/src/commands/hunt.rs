@@ -58,7 +58,7 @@ fn time(text: &str) -> Result<Duration, String> {
 impl Hunt {
     pub(crate) fn execute(&self, app: &App, out: &mut dyn Write) -> Result<ExitStatus, UsageError> {
         let loaded = app.library.load(&self.scenario, &app.registry)?.overridden(&self.set, &app.registry)?;
-        containers::unpack_images(&loaded.scenario.params, &mut std::io::stderr())?;
+        containers::prepare(&loaded.scenario.params)?;
         let case: Arc<dyn Case> = Arc::from(loaded.case(&app.registry)?);
         let folder = self.output.clone().unwrap_or_else(|| record::usual_folder(&loaded.scenario));
         files::check_folder(&folder)?;

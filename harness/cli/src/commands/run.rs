@@ -200,7 +200,7 @@ impl Run {
         let mut sweeps = Vec::new();
         for name in app.scenarios(&self.scenarios)? {
             let loaded = app.library.load(&name, &app.registry)?.overridden(&self.set, &app.registry)?;
-            containers::unpack_images(&loaded.scenario.params, &mut io::stderr())?;
+            containers::prepare(&loaded.scenario.params)?;
             if !self.tests.is_empty() {
                 for loaded in script_tests::load(&loaded, &self.tests, &app.registry)? {
                     sweeps.push(self.prepare_on(None, app, loaded)?);

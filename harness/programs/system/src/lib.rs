@@ -36,7 +36,7 @@
 //! but no root. The scripts of Debian's packages run in the simulation, without those commands that start services.
 //! Programs then see the files as if they were installed: Debian's at their usual paths, and conda's below
 //! `/usr/local`. Commands are looked up there instead of in your `PATH`, so `python3` is Debian's, and finds the modules of `debian:python3-…`.
-//! A package that is installed on your computer is used as it is.
+//! A package that is installed on your computer is used as it is, unless it is a server, which has an account or a service.
 //!
 //! # Changes
 //!
@@ -85,7 +85,6 @@ mod requirement;
 #[doc(hidden)]
 pub use ending::{Ending, Surroundings};
 pub use requirement::Requirement;
-#[cfg(all(target_os = "linux", target_arch = "x86_64"))]
 #[doc(hidden)]
 pub use system::internal;
 #[cfg(feature = "images")]

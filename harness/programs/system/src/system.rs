@@ -22,6 +22,15 @@ pub mod internal {
     pub use super::factory::subject::subject_of_test;
     pub use super::settings::test::{Assertion, EventCheck, HistoryCheck, TEST_PROGRAM, TestCode};
     pub use super::workloads::draw::of_test::workload_of_test;
+
+    /// The cache of packages and images.
+    #[cfg(feature = "images")]
+    pub mod cache {
+        pub use crate::system::software::cache::stop_when;
+        pub use crate::system::software::images::fetching::unpack_local_image;
+        pub use crate::system::software::packages::unpacking::notes_on_installed;
+        pub use crate::system::software::tidying::{clean, list, remove};
+    }
 }
 
 pub use factory::subject::{requirements, save_files, subject};

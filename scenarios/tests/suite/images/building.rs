@@ -53,6 +53,24 @@ impl Layer {
         self.entry(EntryType::Symlink, path, target.as_bytes(), [0, 0o777])
     }
 
+    /// Gives the next entry these extended attributes.
+    pub(crate) fn extended(mut self, attributes: &[(&str, &[u8])]) -> Layer {
+        let records =
+            Vec::from_iter(attributes.iter().map(|(name, value)| (format!("SCHILY.xattr.{name}"), *value)));
+        self.0.append_pax_extensions(records.iter().map(|(key, value)| (key.as_str(), *value))).unwrap();
+        self
+    }
+
+    pub(crate) fn device(mut self, kind: EntryType, path: &str, [major, minor]: [u32; 2]) -> Layer {
+        let mut header = Header::new_gnu();
+        header.set_entry_type(kind);
+        header.set_mode(0o666);
+        header.set_size(0);
+        header.set_device_major(major).and_then(|()| header.set_device_minor(minor)).unwrap();
+        self.0.append_data(&mut header, path, &[][..]).unwrap();
+        self
+    }
+
     /// Adds these real programs to `/bin`, and their libraries to `/lib`.
     pub(crate) fn programs(mut self, paths: &[&str]) -> Layer {
         let tools = std::env::var("STORMGLASS_TOOLS").unwrap_or_default();
@@ -87,6 +105,17 @@ impl Layer {
     }
 }
 
+/// Adds a file to an OCI layout, and returns its descriptor.
+pub(crate) fn blob(folder: &Path, kind: &str, bytes: &[u8]) -> Value {
+    let blobs = folder.join("blobs/sha256");
+    fs::create_dir_all(&blobs).unwrap();
+    fs::write(blobs.join("new"), bytes).unwrap();
+    let sum = Command::new("sha256sum").arg(blobs.join("new")).output().unwrap().stdout;
+    let digits = str::from_utf8(&sum[..64]).unwrap();
+    fs::rename(blobs.join("new"), blobs.join(digits)).unwrap();
+    json!({ "mediaType": kind, "digest": format!("sha256:{digits}"), "size": bytes.len() })
+}
+
 /// Writes an OCI layout with one image, and returns the paths of its layers.
 pub(crate) fn layout(
     folder: &Path,
@@ -95,16 +124,7 @@ pub(crate) fn layout(
     layers: &[Vec<u8>],
 ) -> Vec<std::path::PathBuf> {
     let blobs = folder.join("blobs/sha256");
-    fs::create_dir_all(&blobs).unwrap();
-    let blob = |kind: &str, bytes: &[u8]| {
-        fs::write(blobs.join("new"), bytes).unwrap();
-        let digits = String::from_utf8(
-            Command::new("sha256sum").arg(blobs.join("new")).output().unwrap().stdout[..64].to_vec(),
-        )
-        .unwrap();
-        fs::rename(blobs.join("new"), blobs.join(&digits)).unwrap();
-        json!({ "mediaType": format!("application/vnd.oci.image.{kind}"), "digest": format!("sha256:{digits}"), "size": bytes.len() })
-    };
+    let blob = |kind: &str, bytes: &[u8]| blob(folder, &format!("application/vnd.oci.image.{kind}"), bytes);
     let layers: Vec<Value> = layers.iter().map(|bytes| blob("layer.v1.tar", bytes)).collect();
     let digests = Vec::from_iter(layers.iter().map(|layer| layer["digest"].as_str().unwrap()));
     let config = json!({ "architecture": "amd64", "os": "linux", "config": config, "rootfs": { "type": "layers", "diff_ids": digests } });

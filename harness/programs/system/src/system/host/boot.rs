@@ -32,7 +32,7 @@ impl Launch {
             .then(|| self.mounts.real(PROJECT))
             .filter(|it| !stormglass_linux::is_visible(it) && it.iter().count() > 2);
         config.mounts.extend(package.map(|real| (real.display().to_string(), real)));
-        config.layers = self.mounts.layers.folders().to_vec();
+        config.layers = self.mounts.layers.folders_for(behaviours);
         config.limits = self.limits;
         config.traces_calls = tracing::enabled!(target: "calls", tracing::Level::TRACE);
         let host = &mut config.host;
@@ -50,7 +50,7 @@ impl Launch {
             host.user.is_privileged = false;
             config.layers.retain(|layer| !layer.ends_with(CONFIGURED));
         } else {
-            self.accounts.apply(host);
+            self.accounts.of(behaviours).apply(host);
         }
         if self.has_assertions {
             host.assertion_files =
@@ -67,7 +67,7 @@ impl Launch {
                 && !behaviours.only_data_is_on_disk
                 && self.files.iter().all(|file| file.path != path)
         };
-        let accounts = self.accounts.files().into_iter().filter(|(path, _)| is_needed(path));
+        let accounts = self.accounts.of(behaviours).files().into_iter().filter(|(path, _)| is_needed(path));
         let accounts = accounts.map(|(path, text)| HostFile {
             path: path.to_owned(),
             bytes: text.into(),

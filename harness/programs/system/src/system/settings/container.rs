@@ -205,6 +205,7 @@ impl Container {
 
     pub(crate) fn apply(&self, config: &mut Config) {
         config.host.image = self.image().map(|image| image.files.clone());
+        config.host.image_details = self.image().and_then(|image| image.details.clone());
         config.host.volumes.clone_from(&self.volumes);
         config.host.names.clone_from(&self.names);
         (config.host.memory_limit, config.host.open_files) = (self.memory_limit, self.open_files);

@@ -8,12 +8,17 @@
 //! | `group NAME MEMBER…` | a group |
 //! | `file USER GROUP MODE PATH` | the owners and the permissions of an installed file |
 //! | `folder USER GROUP MODE PATH` | the same for a folder that may not exist yet |
+//! | `hidden PATH` | a file or folder of the computer that programs do not see |
+//! | `earlier LINE`, `later LINE` | a line only for the plans that use every installed package as it is, or only for the others |
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::fmt::Write;
 
+use stormglass_core::behaviours::Behaviours;
 use stormglass_linux::{HostConfig, User};
 
+pub(super) const EARLIER: &str = "earlier ";
+pub(super) const LATER: &str = "later ";
 /// The user of a group that names none.
 const USUAL: u32 = 1_000;
 /// The accounts that Debian always has, with their numbers, groups and homes.
@@ -41,6 +46,9 @@ pub(crate) struct Accounts {
     groups: BTreeMap<String, (u32, BTreeSet<String>)>,
     /// The user, the group and the mode of each path, and whether it is a folder that may not exist.
     files: BTreeMap<String, (String, String, u32, bool)>,
+    hidden: Vec<String>,
+    /// Those of older plans, if they differ.
+    earlier: Option<Box<Accounts>>,
 }
 
 #[derive(Clone, Debug)]
@@ -54,6 +62,17 @@ struct Account {
 impl Accounts {
     /// The usual accounts, and those of these lines.
     pub(crate) fn new(lines: &str) -> Accounts {
+        let differ = lines.lines().any(|line| line.starts_with(EARLIER) || line.starts_with(LATER));
+        let earlier = differ.then(|| Box::new(Accounts::read(lines, EARLIER)));
+        Accounts { earlier, ..Accounts::read(lines, LATER) }
+    }
+
+    /// Those of a plan with these behaviours.
+    pub(crate) fn of(&self, behaviours: Behaviours) -> &Accounts {
+        self.earlier.as_deref().filter(|_| behaviours.containers_are_services).unwrap_or(self)
+    }
+
+    fn read(lines: &str, prefix: &str) -> Accounts {
         let account = |id, group: &str, home: &str, shell: &str| Account {
             id,
             group: group.into(),
@@ -66,8 +85,10 @@ impl Accounts {
                 .into(),
             groups: GROUPS.map(|(name, id)| (name.to_owned(), (id, BTreeSet::new()))).into(),
             files: BTreeMap::new(),
+            hidden: Vec::new(),
+            earlier: None,
         };
-        for line in lines.lines() {
+        for line in lines.lines().map(|line| line.strip_prefix(prefix).unwrap_or(line)) {
             match line.splitn(5, ' ').collect::<Vec<_>>()[..] {
                 ["user", name, group, home, shell] => {
                     let id = free_number(name, &|id| accounts.users.values().any(|other| other.id == id));
@@ -87,6 +108,7 @@ impl Accounts {
                     ));
                     known.3 |= kind == "folder";
                 }
+                ["hidden", ..] => accounts.hidden.extend(line.strip_prefix("hidden ").map(str::to_owned)),
                 _ => {}
             }
         }
@@ -157,6 +179,7 @@ impl Accounts {
 
     /// Gives files their owners. For another user than root, every account stands for that user, so that it can run any server.
     pub(crate) fn apply(&self, host: &mut HostConfig) {
+        host.hidden = self.hidden.iter().map(Into::into).collect();
         for (path, (user, group, mode, is_folder)) in &self.files {
             // A key that root lends to a group must not become the user's own, or servers refuse its permissions.
             let is_lent =

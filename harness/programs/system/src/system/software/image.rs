@@ -7,6 +7,7 @@ use std::sync::Arc;
 
 use serde::Deserialize;
 use stormglass_linux::ImageFiles;
+use stormglass_linux::internal::ImageDetails;
 
 /// The `PATH` of an image that sets none.
 pub(crate) const USUAL_PATH: &str = "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin";
@@ -15,6 +16,8 @@ pub(crate) const USUAL_PATH: &str = "/usr/local/sbin:/usr/local/bin:/usr/sbin:/u
 pub(crate) struct Image {
     pub(crate) digest: String,
     pub(crate) files: Arc<ImageFiles>,
+    /// `None` if an earlier release has unpacked it.
+    pub(crate) details: Option<Arc<ImageDetails>>,
     pub(crate) defaults: Defaults,
 }
 

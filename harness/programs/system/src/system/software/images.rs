@@ -2,17 +2,22 @@
 //!
 //! | in `images` | has |
 //! |---|---|
-//! | `sha256-…/files` | all layers of the image whose configuration has this digest, merged |
+//! | `sha256-…/files` | all layers of the image whose configuration has this digest, merged, without FIFOs and devices |
 //! | `sha256-…/attributes` | the owners and permissions of those files, unless they are the usual ones |
 //! | `sha256-…/config.json` | its configuration |
+//! | `sha256-…/details.json`, `sha256-…/notes` | what else its files have, and a line for each kind of part that is dropped; an earlier release has written neither |
+//! | `layers/sha256-…` | the entries and the files of the layer with this digest, which images share |
 //! | `names/NAME` | the digest that a name or a path had last, and what its source looked like then |
 
 mod archive;
 mod compression;
+mod details;
 mod engines;
+mod entry;
 pub(crate) mod fetching;
 mod layer;
 mod names;
+pub(crate) mod store;
 mod tree;
 
 use std::collections::BTreeMap;
@@ -24,12 +29,15 @@ use serde::Deserialize;
 use stormglass_linux::ImageFiles;
 use stormglass_plan::problem::Problem;
 
+use super::cache::{self, IMAGES};
 use super::image::{Defaults, Image};
 use names::Name;
 
 const FILES: &str = "files";
 const ATTRIBUTES: &str = "attributes";
 const CONFIG: &str = "config.json";
+const DETAILS: &str = "details.json";
+const NOTES: &str = "notes";
 
 /// The configuration of an image.
 #[derive(Deserialize)]
@@ -48,6 +56,12 @@ struct Layers {
     diff_ids: Option<Vec<String>>,
 }
 
+impl Config {
+    fn layers(self) -> Vec<String> {
+        self.rootfs.diff_ids.unwrap_or_default()
+    }
+}
+
 /// The image that a scenario names at `path`.
 pub(crate) fn find(written: &str, path: &str) -> Result<Arc<Image>, Problem> {
     static KNOWN: Mutex<BTreeMap<PathBuf, Arc<Image>>> = Mutex::new(BTreeMap::new());
@@ -56,18 +70,25 @@ pub(crate) fn find(written: &str, path: &str) -> Result<Arc<Image>, Problem> {
             .help("run `stormglass unpack` with the name of the scenario or plan")
     };
     let name = Name::parse(written).map_err(|why| Problem::new(path, why))?;
-    let cache = cache().map_err(|why| Problem::new(path, why))?;
-    let entry = name.entry(&cache).ok_or_else(|| missing("is not unpacked"))?;
-    if name.stamp().is_some_and(|stamp| stamp != entry.stamp) {
-        return Err(missing("has changed since it was unpacked"));
-    }
+    let cache = cache::folder().map_err(|why| Problem::new(path, why.to_string()))?.join(IMAGES);
+    let digest = match (name.entry(&cache), &name) {
+        (Some(entry), _) if name.stamp().is_none_or(|stamp| stamp == entry.stamp) => entry.digest,
+        (_, Name::File(file, tag))
+            if let Some(digest) = fetching::unpacked_from(file, tag.as_deref(), &cache) =>
+        {
+            digest
+        }
+        (Some(_), _) => return Err(missing("has changed since it was unpacked")),
+        (None, _) => return Err(missing("is not unpacked")),
+    };
     let (folder, mut known) =
-        (folder_of(&cache, &entry.digest), KNOWN.lock().unwrap_or_else(PoisonError::into_inner));
+        (folder_of(&cache, &digest), KNOWN.lock().unwrap_or_else(PoisonError::into_inner));
     if let Some(image) = known.get(&folder) {
         return Ok(image.clone());
     }
+    cache::hold(&folder);
     let damaged = || missing(&format!("is damaged in the cache; remove {}", folder.display()));
-    let image = Arc::new(Image::read(&folder, entry.digest).ok_or_else(damaged)?);
+    let image = Arc::new(Image::read(&folder, digest).ok_or_else(damaged)?);
     known.insert(folder, image.clone());
     Ok(image)
 }
@@ -77,9 +98,14 @@ impl Image {
         let config: Config = serde_json::from_slice(&fs::read(folder.join(CONFIG)).ok()?).ok()?;
         let (root, attributes) = (
             folder.join(FILES).canonicalize().ok()?,
-            tree::read_attributes(&fs::read(folder.join(ATTRIBUTES)).ok()?)?,
+            store::read_attributes(&fs::read(folder.join(ATTRIBUTES)).ok()?)?,
         );
+        let details = match fs::read(folder.join(DETAILS)) {
+            Ok(json) => Some(Arc::new(details::read(&json)?)),
+            Err(_) => None,
+        };
         Some(Image {
+            details,
             digest,
             files: Arc::new(ImageFiles { root, attributes }),
             defaults: config.config.unwrap_or_default(),
@@ -87,8 +113,9 @@ impl Image {
     }
 }
 
-fn cache() -> Result<PathBuf, String> {
-    std::path::absolute(super::packages::cache()?.join("images")).map_err(|error| error.to_string())
+/// Whether the folder of an image has all its parts.
+fn is_complete(folder: &Path) -> bool {
+    folder.join(FILES).is_dir() && folder.join(DETAILS).is_file()
 }
 
 fn folder_of(cache: &Path, digest: &str) -> PathBuf {

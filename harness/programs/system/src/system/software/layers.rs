@@ -2,23 +2,37 @@
 
 use std::path::{Component, Path, PathBuf};
 
+use stormglass_core::behaviours::Behaviours;
+
 const USUAL_PATH: &str = "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin";
 const LOCAL_LAST_PATH: &str = "/usr/sbin:/usr/bin:/sbin:/bin:/usr/local/sbin:/usr/local/bin";
 /// Linux follows this many links in one path.
 const LINKS_MAX: usize = 40;
 
-/// The folders of unpacked packages. `None` without packages; a package that is installed has no folder.
+/// The folders of unpacked packages. A package that is used as it is installed has no folder.
 #[derive(Clone, Default)]
-pub(crate) struct Layers(pub(crate) Option<Vec<PathBuf>>);
+pub(crate) struct Layers {
+    /// `None` without packages.
+    pub(super) folders: Option<Vec<PathBuf>>,
+    /// Those among them whose packages are also installed.
+    pub(super) of_installed: Vec<PathBuf>,
+}
 
 impl Layers {
     pub(crate) const fn has_packages(&self) -> bool {
-        self.0.is_some()
+        self.folders.is_some()
     }
 
     /// The first folder with a file decides what programs see.
     pub(crate) fn folders(&self) -> &[PathBuf] {
-        self.0.as_deref().unwrap_or_default()
+        self.folders.as_deref().unwrap_or_default()
+    }
+
+    /// The folders for a plan. An older one uses every installed package as it is.
+    pub(crate) fn folders_for(&self, behaviours: Behaviours) -> Vec<PathBuf> {
+        let is_used =
+            |folder: &&PathBuf| !behaviours.containers_are_services || !self.of_installed.contains(folder);
+        self.folders().iter().filter(is_used).cloned().collect()
     }
 
     /// The `PATH` of the operating system. What the user has in `/usr/local` must not replace the programs of packages.

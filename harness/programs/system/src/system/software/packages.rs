@@ -6,42 +6,61 @@
 //! | `debian/NAME/configured`, `debian/NAME/accounts` | what their scripts have written, and their accounts with the owners of files |
 //! | `…/versions` | a line with the name and version of each of these packages |
 //! | `debian/NAME/installed` | the packages that the computer had, which were therefore not unpacked |
+//! | `debian/NAME/also-installed` | nothing; it says that the computer had this [server](servers) too |
 
 mod conda;
 mod debian;
 pub(crate) mod facts;
 mod scripts;
+mod servers;
 pub(crate) mod tools;
 pub(crate) mod unpacking;
 
-use std::path::PathBuf;
-use std::{env, fmt, fs};
+use std::path::{Path, PathBuf};
+use std::{fmt, fs};
 
 use stormglass_plan::problem::Problem;
 
+use super::accounts::{EARLIER, LATER};
+use super::cache;
 use super::layers::Layers;
 
 const FILES: &str = "files";
 pub(crate) const CONFIGURED: &str = "configured";
 const ACCOUNTS: &str = "accounts";
+const ALSO_INSTALLED: &str = "also-installed";
 const FORMS: &str = "`debian:NAME` or `conda:NAME`, with `=VERSION` after it for a certain version, or `debian:NAME/RELEASE` for that of a release";
 
 /// The layers for the list of packages at `path` in a scenario, and the lines of their accounts.
 pub(crate) fn layers(written: &[String], path: &str) -> Result<(Layers, String), Problem> {
     let (mut folders, mut missing, mut accounts) = (Vec::new(), Vec::new(), String::new());
+    let mut of_installed = Vec::new();
     for (index, text) in written.iter().enumerate() {
         let at = format!("{path}[{index}]");
         let package = Package::parse(text).map_err(|error| Problem::new(&at, error).expected(FORMS))?;
-        let unpacked = cache().ok().map(|cache| cache.join(package.folder()).join(FILES));
+        let unpacked = cache::folder().ok().map(|cache| cache.join(package.folder()).join(FILES));
         match unpacked.and_then(|folder| folder.canonicalize().ok()) {
             Some(folder) => {
-                accounts += &fs::read_to_string(folder.with_file_name(ACCOUNTS)).unwrap_or_default();
-                folders.extend(
-                    Some(folder.with_file_name(CONFIGURED))
-                        .filter(|it| it.is_dir())
-                        .into_iter()
-                        .chain([folder]),
-                );
+                cache::hold(folder.parent().unwrap_or(&folder));
+                let lines = fs::read_to_string(folder.with_file_name(ACCOUNTS)).unwrap_or_default();
+                let is_installed =
+                    folder.with_file_name(ALSO_INSTALLED).exists() && package.installed_version().is_some();
+                let own = Some(folder.with_file_name(CONFIGURED))
+                    .filter(|it| it.is_dir())
+                    .into_iter()
+                    .chain([folder]);
+                if is_installed {
+                    accounts.extend(
+                        lines.lines().map(|line| format!("{LATER}{}\n", line.trim_start_matches(LATER))),
+                    );
+                    accounts.extend(
+                        facts::of_installed(package.name).iter().map(|line| format!("{EARLIER}{line}\n")),
+                    );
+                    of_installed.extend(own.clone());
+                } else {
+                    accounts += &lines;
+                }
+                folders.extend(own);
             }
             None if package.installed_version().is_some() => {
                 accounts += &(facts::of_installed(package.name).join("\n") + "\n");
@@ -50,7 +69,7 @@ pub(crate) fn layers(written: &[String], path: &str) -> Result<(Layers, String),
         }
     }
     let Some((at, first)) = missing.first() else {
-        return Ok((Layers((!written.is_empty()).then_some(folders)), accounts));
+        return Ok((Layers { folders: (!written.is_empty()).then_some(folders), of_installed }, accounts));
     };
     let all: Vec<&str> = missing.iter().map(|(_, name)| name.as_str()).collect();
     Err(Problem::new(at, format!("the package `{first}` is not unpacked")).help(format!(
@@ -60,13 +79,22 @@ pub(crate) fn layers(written: &[String], path: &str) -> Result<(Layers, String),
     )))
 }
 
-/// The folder of all unpacked packages. It may not exist yet.
-pub(super) fn cache() -> Result<PathBuf, &'static str> {
-    let folder = |variable| env::var_os(variable).filter(|value| !value.is_empty()).map(PathBuf::from);
-    let caches = || folder("XDG_CACHE_HOME").or_else(|| Some(folder("HOME")?.join(".cache")));
-    folder("STORMGLASS_PACKAGES")
-        .or_else(|| Some(caches()?.join("stormglass/packages")))
-        .ok_or("there is no folder for packages, because HOME is not set; set STORMGLASS_PACKAGES")
+/// The packages in a cache.
+pub(crate) fn items(cache: &Path) -> Vec<cache::Item> {
+    let item = |origin: Origin, folder: PathBuf| {
+        let name = format!("{}:{}", origin.name(), folder.file_name()?.to_str()?.replace('@', "/"));
+        let version = unpacking::summary(&Package::parse(&name).ok()?, &folder);
+        folder.join(FILES).is_dir().then(|| cache::Item { folder, names: vec![name], version })
+    };
+    let of_origin = |origin: Origin| {
+        cache::sorted(&cache.join(origin.name())).into_iter().filter_map(move |it| item(origin, it))
+    };
+    [Origin::Conda, Origin::Debian].into_iter().flat_map(of_origin).collect()
+}
+
+/// The folder of the package with this name, if a cache has it.
+pub(crate) fn entry(cache: &Path, name: &str) -> Option<PathBuf> {
+    Some(cache.join(Package::parse(name).ok()?.folder())).filter(|folder| folder.join(FILES).is_dir())
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

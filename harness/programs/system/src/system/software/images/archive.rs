@@ -1,36 +1,41 @@
 //! An OCI layout or the result of `docker save`, as a folder or as one file. Every digest in it is checked.
 
-use std::fs::{self, File};
-use std::io::{self, BufWriter};
+use std::fs::File;
+use std::io::{self, Read};
 use std::path::{Path, PathBuf};
 
 use serde_json::Value;
-use tempfile::TempDir;
 
+use super::compression::{self, Blob};
+use super::digits_of;
+use super::entry::Entry;
 use super::layer::{self, MOST_BYTES};
 use super::tree::Tree;
-use super::{ATTRIBUTES, CONFIG, Config, FILES, digits_of, folder_of};
+use crate::system::software::cache::{Work, check_interruption};
 
 const LARGEST_JSON: u64 = 16 << 20;
 /// An index can name further indexes.
 const DEEPEST_INDEX: u32 = 4;
 const NAME_KEYS: [&str; 2] = ["io.containerd.image.name", "org.opencontainers.image.ref.name"];
+/// The configurations of images. Signatures and lists of parts, which a layout can also have, are described by other types.
+const CONFIG_TYPES: [&str; 2] =
+    ["application/vnd.oci.image.config.v1+json", "application/vnd.docker.container.image.v1+json"];
 
 pub(super) enum Archive {
     Folder(PathBuf),
-    File(Tree),
+    File(Tree<Blob>),
 }
 
 /// One image of an archive. Its paths are those inside of the archive.
 pub(super) struct Manifest {
     pub(super) names: Vec<String>,
     config: String,
-    layers: Vec<String>,
+    pub(super) layers: Vec<String>,
 }
 
 impl Archive {
-    /// `work` is an empty folder, which must last as long as the archive.
-    pub(super) fn open(path: &Path, work: &Path) -> io::Result<Archive> {
+    /// Only a compressed or sparse archive needs `work`, which must then last as long as the archive.
+    pub(super) fn open(path: &Path, work: Option<&Work>) -> io::Result<Archive> {
         let about = path.metadata()?;
         if about.is_dir() {
             return Ok(Archive::Folder(path.to_owned()));
@@ -38,17 +43,18 @@ impl Archive {
         if !about.is_file() {
             return Err(invalid("it is neither a folder nor a regular file"));
         }
-        let mut tree = Tree::new(work.to_owned());
-        layer::read(path, &mut tree, &mut { MOST_BYTES }).map_err(|error| {
-            invalid(format!("the archive cannot be read: {}", error.to_string().escape_debug()))
-        })?;
-        Ok(Archive::File(tree))
+        index(path, work).map(Archive::File).map_err(|error| {
+            io::Error::new(
+                error.kind(),
+                format!("the archive cannot be read: {}", error.to_string().escape_debug()),
+            )
+        })
     }
 
     /// Its images for Linux on x86-64.
     pub(super) fn manifests(&self) -> io::Result<Vec<Manifest>> {
         let texts = |list: &Value| Vec::from_iter(items(list).filter_map(Value::as_str).map(str::to_owned));
-        if self.real("manifest.json").is_ok() {
+        if self.blob("manifest.json").is_ok() {
             let manifest = |it: &Value| Manifest {
                 names: texts(&it["RepoTags"]),
                 config: it["Config"].as_str().unwrap_or_default().to_owned(),
@@ -56,7 +62,7 @@ impl Archive {
             };
             return Ok(items(&self.json("manifest.json")?).map(manifest).collect());
         }
-        self.real("index.json").map_err(|_| invalid("it has neither manifest.json nor index.json; `docker save` writes such an archive, and `docker export` does not"))?;
+        self.blob("index.json").map_err(|_| invalid("it has neither manifest.json nor index.json; `docker save` writes such an archive, and `docker export` does not"))?;
         let mut found = Vec::new();
         for descriptor in items(&self.json("index.json")?["manifests"]) {
             let names = NAME_KEYS
@@ -73,7 +79,13 @@ impl Archive {
 
     fn manifest(&self, descriptor: &Value, depth: u32) -> io::Result<Option<Manifest>> {
         let platform = &descriptor["platform"];
+        let is_other =
+            |kind: &Value, is_usual: &dyn Fn(&str) -> bool| kind.as_str().is_some_and(|it| !is_usual(it));
         if depth == 0
+            || is_other(&descriptor["mediaType"], &|kind| {
+                kind.contains(".manifest.") || kind.contains(".index.")
+            })
+            || descriptor["annotations"]["vnd.docker.reference.type"] == "attestation-manifest"
             || !platform.is_null() && (platform["os"] != "linux" || platform["architecture"] != "amd64")
         {
             return Ok(None);
@@ -84,78 +96,81 @@ impl Archive {
                 .find_map(|inner| self.manifest(inner, depth - 1).transpose())
                 .transpose();
         }
+        if is_other(&document["config"]["mediaType"], &|kind| CONFIG_TYPES.contains(&kind))
+            || is_other(&document["artifactType"], &|kind| CONFIG_TYPES.contains(&kind))
+            || items(&document["layers"])
+                .any(|layer| is_other(&layer["mediaType"], &|kind| kind.contains(".tar")))
+        {
+            return Ok(None);
+        }
         let layers = items(&document["layers"]).map(blob).collect::<io::Result<_>>()?;
         Ok(Some(Manifest { names: Vec::new(), config: blob(&document["config"])?, layers }))
     }
 
-    /// Adds an image to the cache, where it appears complete or not at all. Returns its digest.
-    pub(super) fn unpack(&self, manifest: &Manifest, cache: &Path) -> io::Result<String> {
-        let config: Config = serde_json::from_value(self.json(&manifest.config)?)
-            .map_err(|error| invalid(format!("its configuration is invalid: {error}")))?;
-        if (&config.os[..], &config.architecture[..]) != ("linux", "amd64") {
-            return Err(invalid(format!(
-                "it is for {:?} on {:?}, and not for linux on amd64",
-                config.os, config.architecture
-            )));
-        }
-        let (digest, expected) =
-            (layer::digest_of(&self.real(&manifest.config)?)?, config.rootfs.diff_ids.unwrap_or_default());
-        let folder = folder_of(cache, &digest);
-        if folder.join(FILES).is_dir() {
-            return Ok(digest);
-        }
-        if expected.len() != manifest.layers.len() {
-            return Err(invalid(format!(
-                "it has {} layers, but its configuration names {}",
-                manifest.layers.len(),
-                expected.len()
-            )));
-        }
-        let work = TempDir::with_prefix_in(".unpacking-", cache)?;
-        let (mut tree, mut room, new) =
-            (Tree::new(work.path().to_owned()), MOST_BYTES, work.path().join("new"));
-        for (path, expected) in manifest.layers.iter().zip(expected) {
-            tree.layer += 1;
-            let why = match layer::read(&self.real(path)?, &mut tree, &mut room) {
-                Ok(found) if found == expected => continue,
-                Ok(found) => {
-                    format!("it is damaged: its digest is {found}, and not {}", expected.escape_debug())
-                }
-                Err(error) => error.to_string().replace(char::is_control, "?"),
-            };
-            return Err(invalid(format!("layer {} is refused: {why}", tree.layer)));
-        }
-        fs::create_dir(&new)?;
-        tree.write(&new.join(FILES), &mut BufWriter::new(File::create(new.join(ATTRIBUTES))?))?;
-        fs::write(new.join(CONFIG), fs::read(self.real(&manifest.config)?)?)?;
-        // Another process may have unpacked the same image meanwhile.
-        fs::rename(new, &folder)
-            .or_else(|error| if folder.join(FILES).is_dir() { Ok(()) } else { Err(error) })?;
-        Ok(digest)
+    /// The configuration of an image, and its digest.
+    pub(super) fn configuration(&self, manifest: &Manifest) -> io::Result<(Vec<u8>, String)> {
+        self.small_file(&manifest.config)
     }
 
-    fn real(&self, path: &str) -> io::Result<PathBuf> {
-        let real = match self {
+    pub(super) fn blob(&self, path: &str) -> io::Result<Blob> {
+        let blob = match self {
             Archive::Folder(folder) => Some(folder.join(path))
-                .filter(|real| real.is_file() && !path.starts_with('/') && !path.contains("..")),
-            Archive::File(tree) => tree.content(Path::new(path)),
+                .filter(|real| real.is_file() && !path.starts_with('/') && !path.contains(".."))
+                .and_then(|real| Blob::whole(&real).ok()),
+            Archive::File(tree) => tree.content(Path::new(path)).cloned(),
         };
-        real.ok_or_else(|| invalid(format!("it lacks the file {path:?}")))
+        blob.ok_or_else(|| invalid(format!("it lacks the file {path:?}")))
     }
 
-    /// A file whose name is a digest must have that digest.
-    fn json(&self, path: &str) -> io::Result<Value> {
-        let real = self.real(path)?;
-        if real.metadata()?.len() > LARGEST_JSON {
+    /// The content of a file, and its digest. A file whose name is a digest must have that digest.
+    fn small_file(&self, path: &str) -> io::Result<(Vec<u8>, String)> {
+        let (blob, mut bytes) = (self.blob(path)?, Vec::new());
+        if blob.len > LARGEST_JSON {
             return Err(invalid(format!("{path:?} has more than {} MiB", LARGEST_JSON >> 20)));
         }
+        blob.reader()?.read_to_end(&mut bytes)?;
         let named = format!("sha256:{}", path.rsplit('/').next().unwrap_or(path).trim_end_matches(".json"));
-        if digits_of(&named).is_some() && layer::digest_of(&real)? != named {
-            return Err(invalid(format!("{path:?} is damaged: it has another digest")));
+        match layer::digest_of(&bytes) {
+            digest if digits_of(&named).is_some() && digest != named => {
+                Err(invalid(format!("{path:?} is damaged: it has another digest")))
+            }
+            digest => Ok((bytes, digest)),
         }
-        serde_json::from_slice(&fs::read(real)?)
+    }
+
+    fn json(&self, path: &str) -> io::Result<Value> {
+        serde_json::from_slice(&self.small_file(path)?.0)
             .map_err(|error| invalid(format!("{path:?} is not JSON: {error}")))
     }
+}
+
+/// Finds the files in an archive without reading them, so that a layer which the cache has costs nothing.
+fn index(path: &Path, work: Option<&Work>) -> io::Result<Tree<Blob>> {
+    let mut room = MOST_BYTES;
+    let mut copy = |source: &mut dyn Read| {
+        let path = work.ok_or_else(|| invalid("it is not unpacked"))?.folder()?.join("copy");
+        let mut file = File::create(&path)?;
+        while let len @ 1.. = io::copy(&mut source.take(1 << 20), &mut file)? {
+            room = room.checked_sub(len).ok_or_else(layer::too_large)?;
+            check_interruption()?;
+        }
+        Blob::whole(&path)
+    };
+    let whole = Blob::whole(path)?;
+    let plain = compression::decoder(&whole)?.map_or(Ok(whole), |mut decoder| copy(&mut decoder))?;
+    let (mut archive, mut tree) = (tar::Archive::new(File::open(&plain.path)?), Tree::new());
+    for content in archive.entries_with_seek()? {
+        let mut content = content?;
+        let Some(entry) = Entry::of(&content, &[])? else { continue };
+        let (start, len) = (content.raw_file_position(), content.size());
+        let blob = match content.header().entry_type().is_gnu_sparse() {
+            true => copy(&mut content)?,
+            false if start.saturating_add(len) > plain.len => return Err(invalid("it is cut short")),
+            false => Blob { path: plain.path.clone(), start, len },
+        };
+        tree.add(entry, blob)?;
+    }
+    Ok(tree)
 }
 
 fn items(list: &Value) -> impl Iterator<Item = &Value> {

@@ -1,25 +1,54 @@
 //! Reads an archive without its compression. Images have gzip or zstd. A user may also have compressed a saved image with `xz` or `bzip2`, and then needs that program.
 
 use std::fs::File;
-use std::io::{self, BufRead, BufReader, Read};
-use std::path::Path;
+use std::io::{self, BufRead, BufReader, Read, Seek, SeekFrom, Take};
+use std::path::{Path, PathBuf};
 use std::process::{Child, Command, Stdio};
 
 use flate2::bufread::GzDecoder;
 use ruzstd::decoding::errors::{FrameDecoderError, ReadFrameHeaderError};
 use ruzstd::decoding::{BlockDecodingStrategy, FrameDecoder};
 
-/// The first bytes of the file decide how it is read.
-pub(super) fn open(archive: &Path) -> io::Result<Box<dyn Read>> {
-    let mut source = BufReader::with_capacity(1 << 16, File::open(archive)?);
+type Source = BufReader<Take<File>>;
+
+/// A real file, or a part of one.
+#[derive(Clone, Default)]
+pub(super) struct Blob {
+    pub(super) path: PathBuf,
+    pub(super) start: u64,
+    pub(super) len: u64,
+}
+
+impl Blob {
+    pub(super) fn whole(path: &Path) -> io::Result<Blob> {
+        Ok(Blob { path: path.to_owned(), start: 0, len: path.metadata()?.len() })
+    }
+
+    pub(super) fn reader(&self) -> io::Result<Source> {
+        let mut file = File::open(&self.path)?;
+        file.seek(SeekFrom::Start(self.start))?;
+        Ok(BufReader::with_capacity(1 << 16, file.take(self.len)))
+    }
+}
+
+pub(super) fn open(archive: &Blob) -> io::Result<Box<dyn Read>> {
+    Ok(match decoder(archive)? {
+        Some(decoder) => Box::new(BufReader::with_capacity(1 << 16, decoder)),
+        None => Box::new(archive.reader()?),
+    })
+}
+
+/// `None` unless the first bytes of an archive are those of a compression.
+pub(super) fn decoder(archive: &Blob) -> io::Result<Option<Box<dyn Read>>> {
+    let mut source = archive.reader()?;
     let start = source.fill_buf()?;
-    Ok(match start {
+    Ok(Some(match start {
         [0x1f, 0x8b, ..] => Box::new(Gzip(Some(GzDecoder::new(source)))),
         [0x28, 0xb5, 0x2f, 0xfd, ..] => Box::new(Zstd { source, frame: FrameDecoder::new() }),
-        _ if start.starts_with(b"\xfd7zXZ\0") => Box::new(Tool::start("xz", archive)?),
-        _ if start.starts_with(b"BZh91AY") => Box::new(Tool::start("bzip2", archive)?),
-        _ => Box::new(source),
-    })
+        _ if start.starts_with(b"\xfd7zXZ\0") => Box::new(Tool::start("xz", source)?),
+        _ if start.starts_with(b"BZh91AY") => Box::new(Tool::start("bzip2", source)?),
+        _ => return Ok(None),
+    }))
 }
 
 fn damaged(why: impl std::fmt::Display) -> io::Error {
@@ -27,7 +56,7 @@ fn damaged(why: impl std::fmt::Display) -> io::Error {
 }
 
 /// Reads all members of a file. Unlike `MultiGzDecoder`, it accepts the zeros with which some versions of `tar` pad their output.
-struct Gzip(Option<GzDecoder<BufReader<File>>>);
+struct Gzip(Option<GzDecoder<Source>>);
 
 impl Read for Gzip {
     fn read(&mut self, buffer: &mut [u8]) -> io::Result<usize> {
@@ -49,7 +78,7 @@ impl Read for Gzip {
 
 /// Reads all frames of a file. The format `zstd:chunked` has many, and its index is in skippable ones.
 struct Zstd {
-    source: BufReader<File>,
+    source: Source,
     frame: FrameDecoder,
 }
 
@@ -72,7 +101,7 @@ impl Read for Zstd {
                 Err(FrameDecoderError::ReadFrameHeaderError(ReadFrameHeaderError::SkipFrame {
                     length,
                     ..
-                })) => source.seek_relative(length.into())?,
+                })) => _ = io::copy(&mut source.take(length.into()), &mut io::sink())?,
                 other => other.map_err(damaged)?,
             }
         }
@@ -84,12 +113,15 @@ impl Read for Zstd {
 struct Tool(Child);
 
 impl Tool {
-    fn start(program: &str, archive: &Path) -> io::Result<Tool> {
-        let mut command = Command::new(program);
-        command.arg("-dc").stdin(File::open(archive)?).stdout(Stdio::piped()).stderr(Stdio::null());
-        command.spawn().map(Tool).map_err(|error| {
+    fn start(program: &str, mut source: Source) -> io::Result<Tool> {
+        let (mut command, (input, mut feed)) = (Command::new(program), io::pipe()?);
+        command.arg("-dc").stdin(input).stdout(Stdio::piped()).stderr(Stdio::null());
+        let tool = command.spawn().map(Tool).map_err(|error| {
             io::Error::other(format!("it needs the program `{program}`, which cannot start: {error}"))
-        })
+        })?;
+        // If this fails, the program reports that its input is cut.
+        std::thread::Builder::new().spawn(move || io::copy(&mut source, &mut feed))?;
+        Ok(tool)
     }
 }
 
@@ -129,7 +161,7 @@ mod tests {
     fn read(parts: &[&[u8]]) -> io::Result<String> {
         let file = tempfile::NamedTempFile::new()?;
         std::fs::write(&file, parts.concat())?;
-        io::read_to_string(open(file.path())?)
+        io::read_to_string(open(&Blob::whole(file.path())?)?)
     }
 
     #[test]

@@ -6,6 +6,7 @@ use std::process::Command;
 
 use stormglass_files::programs::Build;
 
+use crate::system::software::cache::Work;
 use crate::system::software::packages::tools;
 
 /// In the order in which they are asked.
@@ -49,16 +50,20 @@ impl Engine {
         self.run(&[&["pull", "--quiet", PLATFORM], plain.as_slice(), &[reference]].concat()).map(drop)
     }
 
-    /// `work` is a folder for the Dockerfile, if the scenario has its text.
-    pub(super) fn build(self, name: &str, build: &Build, work: &Path) -> io::Result<()> {
+    /// `work` gets the Dockerfile, if the scenario has its text.
+    pub(super) fn build(self, name: &str, build: &Build, work: &Work) -> io::Result<()> {
         let mut command = Command::new(self.0);
         command.args(["build", PLATFORM, &format!("--tag={name}")]);
         // Only Docker's format has health checks, and only with layers is a second build quick.
         command.args(if self.0 == "docker" { &[][..] } else { &["--format=docker", "--layers"] });
+        // The cache may be read-only, and still have the result.
+        let elsewhere = Work::inside(&std::env::temp_dir());
         if let Some(text) = &build.text {
-            std::fs::write(work.join("Dockerfile"), text)?;
-            command.arg("--file").arg(work.join("Dockerfile"));
+            let file = work.path().or_else(|_| elsewhere.path())?.join("Dockerfile");
+            std::fs::write(&file, text)?;
+            command.arg("--file").arg(file);
         }
+        command.args(build.network.iter().map(|network| format!("--network={network}")));
         command.args(build.file.iter().map(|file| format!("--file={file}")));
         command.args(build.target.iter().map(|target| format!("--target={target}")));
         command.args(build.args.iter().map(|(name, value)| format!("--build-arg={name}={value}")));

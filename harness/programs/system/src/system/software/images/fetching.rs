@@ -3,17 +3,28 @@
 //! An image with `build` is built first. An image that Docker, Podman or Buildah has comes from there, whenever its id has changed. Any other
 //! one is pulled, unless the cache has it. An archive also gives the cache all names in it, as `docker load` does.
 
-use std::fs;
 use std::io::{self, Write};
 use std::path::Path;
 
 use stormglass_files::programs::Build;
-use tempfile::TempDir;
 
-use super::archive::Archive;
+use super::archive::{Archive, Manifest};
 use super::engines::{self, Engine};
 use super::names::{Entry, Name};
-use super::{cache, digits_of};
+use super::store::Store;
+use super::{NOTES, digits_of, folder_of, is_complete};
+use crate::system::software::cache::{self, IMAGES, Work, check_interruption, is_read_only};
+
+const INCOMPLETE: &str = "an earlier release has unpacked it without its FIFOs, devices, hard links and extended attributes; \
+    to add them, give `stormglass unpack` its archive or its name after `image:`";
+
+/// When the registry of an image is asked.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Pull {
+    Never,
+    IfMissing,
+    Always,
+}
 
 /// Makes sure that the cache has an image as it is now, and writes a line about it. With `pulls_again`, its registry is asked in any case.
 ///
@@ -25,81 +36,142 @@ pub fn unpack_image(
     pulls_again: bool,
     out: &mut dyn Write,
 ) -> io::Result<()> {
-    let (name, cache) = (Name::parse(written).map_err(io::Error::other)?, cache().map_err(io::Error::other)?);
-    let before = name.entry(&cache).map(|entry| entry.digest);
+    unpack(written, build, if pulls_again { Pull::Always } else { Pull::IfMissing }, out)
+}
+
+/// The same, but no registry is asked.
+///
+/// # Errors
+/// If the image cannot be built or read, or neither the cache nor an engine has it.
+pub fn unpack_local_image(written: &str, build: Option<&Build>, out: &mut dyn Write) -> io::Result<()> {
+    unpack(written, build, Pull::Never, out)
+}
+
+fn unpack(written: &str, build: Option<&Build>, pull: Pull, out: &mut dyn Write) -> io::Result<()> {
+    let (name, root) = (Name::parse(written).map_err(io::Error::other)?, cache::folder()?);
+    cache::remove_abandoned(&root);
+    let cache = root.join(IMAGES);
+    let (before, work) = (name.entry(&cache).map(|entry| entry.digest), Work::inside(&cache));
     let fetched = match &name {
-        Name::File(path, tag) => from_file(&name, path, tag.as_deref(), &cache),
-        Name::Reference(reference) => by_reference((written, reference), build, pulls_again, &cache, out),
+        Name::File(path, tag) => from_file(&name, (path, tag.as_deref()), &cache, &work),
+        Name::Reference(reference) => by_reference((written, reference), (build, pull), (&cache, &work), out),
     };
     let (digest, origin) = fetched
         .map_err(|error| io::Error::other(format!("the image `{written}` cannot be unpacked: {error}")))?;
     let done = if before.as_ref() == Some(&digest) { "cached  " } else { "unpacked" };
     writeln!(out, "{done}  {written}: {}{origin}", &digits_of(&digest).unwrap_or_default()[..12])?;
+    let notes = std::fs::read_to_string(folder_of(&cache, &digest).join(NOTES));
+    notes.as_deref().unwrap_or(INCOMPLETE).lines().try_for_each(|note| writeln!(out, "  note: {note}"))?;
     out.flush()
 }
 
 /// The digest of an image, and a remark on where it comes from.
 type Fetched = (String, String);
 
-fn from_file(name: &Name, path: &Path, tag: Option<&str>, cache: &Path) -> io::Result<Fetched> {
-    let (work, stamp) = (work_in(cache)?, name.stamp().unwrap_or_default());
-    if let Some(entry) = name.entry(cache).filter(|entry| entry.stamp == stamp) {
-        return Ok((entry.digest, String::new()));
+/// Takes what the cache has, unless that is missing, or lacks details which `fetch` can add.
+fn cached_or(
+    digest: Option<String>,
+    cache: &Path,
+    fetch: impl FnOnce() -> io::Result<Fetched>,
+) -> io::Result<Fetched> {
+    match digest {
+        Some(digest) if is_complete(&folder_of(cache, &digest)) => Ok((digest, String::new())),
+        Some(digest) => fetch().or_else(|_| check_interruption().map(|()| (digest, String::new()))),
+        None => fetch(),
     }
-    let archive = Archive::open(path, work.path())?;
-    let mut manifests = archive.manifests()?;
-    let all = manifests
-        .iter()
-        .flat_map(|manifest| &manifest.names)
-        .map(|it| it.escape_debug().to_string())
-        .collect::<Vec<_>>()
-        .join(", ");
-    let is_meant = |other: &String| {
-        tag.is_none_or(|tag| tag == other || Name::parse(tag).is_ok_and(|tag| Ok(tag) == Name::parse(other)))
-    };
-    manifests.retain(|manifest| tag.is_none() || manifest.names.iter().any(is_meant));
-    let (mut digests, mut loaded) = (Vec::new(), Vec::new());
-    for manifest in &manifests {
-        let digest = archive.unpack(manifest, cache)?;
-        // In a layout, a name can be a mere tag.
-        for own in manifest.names.iter().filter(|own| own.contains([':', '/'])) {
-            if let Ok(reference @ Name::Reference(_)) = Name::parse(own) {
-                reference.remember(cache, &Entry { digest: digest.clone(), stamp: String::new() })?;
-                loaded.push(own.as_str());
+}
+
+fn from_file(
+    name: &Name,
+    (path, tag): (&Path, Option<&str>),
+    cache: &Path,
+    work: &Work,
+) -> io::Result<Fetched> {
+    let stamp = name.stamp().unwrap_or_default();
+    let known = name.entry(cache).filter(|entry| entry.stamp == stamp).map(|entry| entry.digest);
+    let fetched = cached_or(known, cache, || {
+        let archive = Archive::open(path, Some(work))?;
+        let (manifests, store) = (meant(&archive, tag)?, Store::lock(cache, work)?);
+        let (mut digests, mut loaded) = (Vec::new(), Vec::new());
+        for manifest in &manifests {
+            let digest = store.add(&archive, manifest)?;
+            for (own, reference) in manifest.names.iter().flat_map(|own| Name::of_archive(own)) {
+                if reference.entry(cache).is_none_or(|entry| entry.digest != digest) {
+                    reference.remember(
+                        cache,
+                        &Entry { digest: digest.clone(), stamp: String::new() },
+                        work,
+                    )?;
+                }
+                loaded.push(own);
             }
+            digests.push(digest);
         }
-        digests.push(digest);
-    }
+        digests.dedup();
+        match &digests[..] {
+            [digest] => name.remember(cache, &Entry { digest: digest.clone(), stamp }, work)?,
+            _ if loaded.is_empty() => {
+                let all = names_in(&manifests);
+                return Err(io::Error::other(format!("it has several images; add `:` and one of {all}")));
+            }
+            _ => {}
+        }
+        let origin =
+            if loaded.is_empty() { String::new() } else { format!(", now known as {}", loaded.join(", ")) };
+        Ok((digests.remove(0), origin))
+    });
+    fetched.or_else(|error| match is_read_only(&error).then(|| unpacked_from(path, tag, cache)).flatten() {
+        Some(digest) => Ok((digest, String::new())),
+        None => Err(error),
+    })
+}
+
+/// The digest of the image in an archive, if the cache has it. A read-only cache cannot remember that the archive was copied or touched.
+pub(super) fn unpacked_from(path: &Path, tag: Option<&str>, cache: &Path) -> Option<String> {
+    let archive = Archive::open(path, None).ok()?;
+    let digest = |manifest: &Manifest| Some(archive.configuration(manifest).ok()?.1);
+    let mut digests = meant(&archive, tag).ok()?.iter().map(digest).collect::<Option<Vec<_>>>()?;
     digests.dedup();
-    match &digests[..] {
-        [] if all.is_empty() => return Err(io::Error::other("it has no image for Linux on x86-64")),
-        [] => return Err(io::Error::other(format!("it has only {all}"))),
-        [digest] => name.remember(cache, &Entry { digest: digest.clone(), stamp })?,
-        _ if loaded.is_empty() => {
-            return Err(io::Error::other(format!("it has several images; add `:` and one of {all}")));
-        }
-        _ => {}
+    digests.pop().filter(|digest| digests.is_empty() && folder_of(cache, digest).is_dir())
+}
+
+/// The images of an archive with this tag or name. There is at least one.
+fn meant(archive: &Archive, tag: Option<&str>) -> io::Result<Vec<Manifest>> {
+    let mut manifests = archive.manifests()?;
+    let all = names_in(&manifests);
+    if let Some(tag) = tag {
+        let wanted = Name::parse(tag).ok();
+        let is_meant = |own: &String| {
+            let mut names = Name::of_archive(own).into_iter().map(|(_, name)| name).chain(Name::parse(own));
+            tag == own || names.any(|name| Some(name) == wanted)
+        };
+        manifests.retain(|manifest| manifest.names.iter().any(is_meant));
     }
-    Ok((
-        digests.remove(0),
-        if loaded.is_empty() { String::new() } else { format!(", now known as {}", loaded.join(", ")) },
-    ))
+    match manifests.is_empty() {
+        true if all.is_empty() => Err(io::Error::other("it has no image for Linux on x86-64")),
+        true => Err(io::Error::other(format!("it has only {all}"))),
+        false => Ok(manifests),
+    }
+}
+
+fn names_in(manifests: &[Manifest]) -> String {
+    let names = manifests.iter().flat_map(|manifest| &manifest.names);
+    Vec::from_iter(names.map(|it| it.escape_debug().to_string())).join(", ")
 }
 
 fn by_reference(
     (written, reference): (&str, &str),
-    build: Option<&Build>,
-    pulls_again: bool,
-    cache: &Path,
+    (build, pull): (Option<&Build>, Pull),
+    (cache, work): (&Path, &Work),
     out: &mut dyn Write,
 ) -> io::Result<Fetched> {
-    let (name, work) = (Name::Reference(reference.to_owned()), work_in(cache)?);
-    let (cached, file) = (name.entry(cache), work.path().join("image.tar"));
+    let name = Name::Reference(reference.to_owned());
+    let cached = name.entry(cache);
     let own = match (build, build.and_then(|_| Engine::first())) {
         (Some(build), Some(engine)) => {
             writeln!(out, "building  {written} with {}", engine.0)?;
             out.flush()?;
-            engine.build(written, build, work.path())?;
+            engine.build(written, build, work)?;
             Some((engine, engine.id_of(written)?))
         }
         (Some(_), None) if cached.is_none() => {
@@ -110,41 +182,45 @@ fn by_reference(
             "warning: nothing here can build {written}, so the runs test the image that was unpacked earlier"
         )
         .map(|()| None)?,
-        (None, _) if pulls_again => None,
+        (None, _) if pull == Pull::Always => None,
         (None, _) => Engine::with(written),
     };
-    let (origin, stamp) = match (own, cached) {
-        (Some((_, id)), Some(entry)) if entry.stamp == id => return Ok((entry.digest, String::new())),
-        (Some((engine, id)), _) => engine.save(written, &file).map(|()| (engine.0, id))?,
-        (None, Some(entry)) if !pulls_again || build.is_some() => return Ok((entry.digest, String::new())),
+    let add = |save: &dyn Fn(&Path) -> io::Result<(&'static str, String)>| {
+        let file = work.path()?.join("image.tar");
+        let (origin, stamp) = save(&file)?;
+        let archive = Archive::open(&file, Some(work))?;
+        let (manifests, store) = (meant(&archive, None)?, Store::lock(cache, work)?);
+        let digest = store.add(&archive, &manifests[0])?;
+        name.remember(cache, &Entry { digest: digest.clone(), stamp }, work)?;
+        Ok((digest, format!(", from {origin}")))
+    };
+    match (own, cached) {
+        (Some((engine, id)), cached) => {
+            // Most engines know an image by the digest of its configuration.
+            let is_same =
+                |entry: &Entry| entry.stamp == id || digits_of(&entry.digest) == id.rsplit(':').next();
+            let save = |file: &Path| engine.save(written, file).map(|()| (engine.0, id.clone()));
+            cached_or(cached.filter(is_same).map(|entry| entry.digest), cache, || add(&save))
+        }
+        (None, Some(entry)) if pull != Pull::Always || build.is_some() => Ok((entry.digest, String::new())),
+        (None, _) if pull == Pull::Never => Err(io::Error::other(format!(
+            "neither the cache nor an engine has it, and `pull_policy: never` or `pull = false` forbids pulling it; \
+             build it, or run `stormglass unpack image:{written}`"
+        ))),
         (None, _) => {
             writeln!(out, "pulling   {written}")?;
             out.flush()?;
-            pull(reference, &file)?
+            add(&|file| download(reference, file))
         }
-    };
-    let contents = work_in(work.path())?;
-    let archive = Archive::open(&file, contents.path())?;
-    let manifests = archive.manifests()?;
-    let digest = archive.unpack(
-        manifests.first().ok_or_else(|| io::Error::other("there is no such image for Linux on x86-64"))?,
-        cache,
-    )?;
-    name.remember(cache, &Entry { digest: digest.clone(), stamp })?;
-    Ok((digest, format!(", from {origin}")))
+    }
 }
 
 /// Returns who has pulled it, and the id for it.
-fn pull(reference: &str, file: &Path) -> io::Result<(&'static str, String)> {
+fn download(reference: &str, file: &Path) -> io::Result<(&'static str, String)> {
     let Some(engine) = Engine::first() else {
         return engines::download(reference, file).map(|()| ("its registry", String::new()));
     };
     engine.pull(reference)?;
     engine.save(reference, file)?;
     Ok((engine.0, engine.id_of(reference)?))
-}
-
-fn work_in(cache: &Path) -> io::Result<TempDir> {
-    fs::create_dir_all(cache)?;
-    TempDir::with_prefix_in(".unpacking-", cache)
 }

@@ -1,16 +1,19 @@
 //! How a scenario names an image, and what the cache remembers of each name.
 
-use std::fmt;
-use std::io::{self, Write};
-use std::os::unix::fs::MetadataExt;
+use std::os::unix::fs::{MetadataExt, PermissionsExt};
 use std::path::{Path, PathBuf};
+use std::{fmt, fs, io};
 
 use super::{FILES, digits_of, folder_of};
+use crate::system::software::cache::{Work, sorted};
 
 /// The same prefixes as in Skopeo and Podman.
 const OF_FILES: [&str; 3] = ["oci:", "oci-archive:", "docker-archive:"];
 /// The end of a longer name is enough for a reader, and a checksum stands for the rest.
 const LONGEST_KEY: usize = 160;
+const NAMES: &str = "names";
+/// The ending of the file with the whole name, as `unpack` accepts it.
+const WHOLE: &str = "whole";
 
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(super) enum Name {
@@ -21,6 +24,7 @@ pub(super) enum Name {
 }
 
 /// What a name meant when it was last unpacked.
+#[derive(Clone, PartialEq, Eq)]
 pub(super) struct Entry {
     pub(super) digest: String,
     /// The size and the time of a file, or the id that an engine has for the image.
@@ -68,29 +72,76 @@ impl Name {
 
     /// `None` unless the cache has its image.
     pub(super) fn entry(&self, cache: &Path) -> Option<Entry> {
-        let text = std::fs::read_to_string(self.file(cache)).ok()?;
-        let (digest, stamp) = text.split_once('\n').filter(|(digest, _)| digits_of(digest).is_some())?;
-        folder_of(cache, digest)
-            .join(FILES)
-            .is_dir()
-            .then(|| Entry { digest: digest.to_owned(), stamp: stamp.to_owned() })
+        read_entry(&self.file(cache), cache)
     }
 
-    pub(super) fn remember(&self, cache: &Path, entry: &Entry) -> io::Result<()> {
-        std::fs::create_dir_all(cache.join("names"))?;
-        let mut file = tempfile::Builder::new()
-            .permissions(std::os::unix::fs::PermissionsExt::from_mode(0o644))
-            .tempfile_in(cache)?;
-        write!(file, "{}\n{}", entry.digest, entry.stamp)?;
-        file.persist(self.file(cache)).map(drop).map_err(|error| error.error)
+    pub(super) fn remember(&self, cache: &Path, entry: &Entry, work: &Work) -> io::Result<()> {
+        let (file, new) = (self.file(cache), work.folder()?.join("name"));
+        let prefix = match self {
+            Name::Reference(_) => "image:",
+            Name::File(path, _) if path.is_dir() => "oci:",
+            Name::File(..) => "docker-archive:",
+        };
+        fs::create_dir_all(cache.join(NAMES))?;
+        let texts = [format!("{prefix}{self}"), format!("{}\n{}", entry.digest, entry.stamp)];
+        for (path, text) in [file.with_added_extension(WHOLE), file].into_iter().zip(texts) {
+            fs::write(&new, text)?;
+            fs::set_permissions(&new, fs::Permissions::from_mode(0o644))?;
+            fs::rename(&new, path)?;
+        }
+        Ok(())
+    }
+
+    /// The references that a name in an archive stands for. Podman and Buildah put `localhost/` before the names of what they build.
+    pub(super) fn of_archive(own: &str) -> Vec<(&str, Name)> {
+        // In a layout, a name can be a mere tag.
+        let names =
+            [own].into_iter().chain(own.strip_prefix("localhost/")).filter(|_| own.contains([':', '/']));
+        names
+            .filter_map(|it| Some((it, Name::parse(it).ok().filter(|it| matches!(it, Name::Reference(_)))?)))
+            .collect()
     }
 
     fn file(&self, cache: &Path) -> PathBuf {
         let whole = self.to_string();
         let plain = whole.replace(|it: char| !it.is_ascii_alphanumeric() && !".-".contains(it), "_");
         let end = &plain[plain.len().saturating_sub(LONGEST_KEY)..];
-        cache.join(format!("names/{end}-{:08x}", crc32fast::hash(whole.as_bytes())))
+        cache.join(format!("{NAMES}/{end}-{:08x}", crc32fast::hash(whole.as_bytes())))
     }
+}
+
+fn read_entry(file: &Path, cache: &Path) -> Option<Entry> {
+    let text = fs::read_to_string(file).ok()?;
+    let (digest, stamp) = text.split_once('\n').filter(|(digest, _)| digits_of(digest).is_some())?;
+    let entry = Entry { digest: digest.to_owned(), stamp: stamp.to_owned() };
+    folder_of(cache, digest).join(FILES).is_dir().then_some(entry)
+}
+
+/// The name in a file of the cache, and its digest. `None` if its image or its archive is gone.
+fn usable(file: &Path, cache: &Path) -> Option<(String, String)> {
+    let digest = read_entry(file, cache)?.digest;
+    // An earlier release has not stored the whole name.
+    let Ok(whole) = fs::read_to_string(file.with_added_extension(WHOLE)) else {
+        return Some((file.file_name()?.to_str()?.rsplit_once('-')?.0.to_owned(), digest));
+    };
+    let is_gone =
+        matches!(Name::parse(&whole), Ok(Name::File(path, _)) if path.try_exists().is_ok_and(|it| !it));
+    (!is_gone).then_some((whole, digest))
+}
+
+/// The names that lead to an image, each with its digest.
+pub(super) fn all(cache: &Path) -> Vec<(String, String)> {
+    sorted(&cache.join(NAMES)).iter().filter_map(|file| usable(file, cache)).collect()
+}
+
+/// Removes the other names.
+pub(super) fn forget_unused(cache: &Path) -> io::Result<()> {
+    let mut files = sorted(&cache.join(NAMES));
+    files.retain(|file| {
+        let is_whole = file.extension().is_some_and(|ending| ending == WHOLE);
+        usable(&if is_whole { file.with_extension("") } else { file.clone() }, cache).is_none()
+    });
+    files.iter().try_for_each(fs::remove_file)
 }
 
 impl fmt::Display for Name {

@@ -1,126 +1,113 @@
-//! The files of archives, merged in memory. Their content is in numbered real files.
+//! The entries of archives, merged in memory.
 //!
 //! No path of an archive reaches the real file system before all links in it have been followed here, with this tree as the root. So no entry
 //! can write anywhere else.
 
 use std::collections::BTreeMap;
 use std::ffi::OsStr;
-use std::fs::{self, File};
-use std::io::{self, Read, Write};
+use std::io;
 use std::os::unix::ffi::OsStrExt;
-use std::os::unix::fs::{PermissionsExt, symlink};
 use std::path::{Component, Path, PathBuf};
-use std::time::{Duration, UNIX_EPOCH};
+use std::rc::Rc;
+
+use super::entry::{Entry, Kind};
 
 const MOST_LINKS: u32 = 40;
-const MOST_ENTRIES: usize = 2_000_000;
+pub(super) const MOST_ENTRIES: usize = 2_000_000;
 const LONGEST_PATH: usize = 3_072;
 /// A file with this name hides all that earlier layers have in its folder.
 const OPAQUE: &[u8] = b".wh..wh..opq";
 /// Otherwise, this prefix removes the file with the rest of the name.
 const WHITEOUT: &[u8] = b".wh.";
 
-/// The user, the group and the permissions.
-pub(super) type Attributes = [u32; 3];
-
-pub(super) struct Tree {
+/// `C` says where the content of a file is.
+pub(super) struct Tree<C> {
     /// By their paths from the root, which have no links. Each one's folder is there too.
-    entries: BTreeMap<PathBuf, Entry>,
-    contents: PathBuf,
+    entries: BTreeMap<PathBuf, Named<C>>,
+    implied: Rc<File<C>>,
     added: usize,
     pub(super) layer: usize,
 }
 
-#[derive(Clone)]
-struct Entry {
-    kind: Kind,
-    attributes: Attributes,
+/// What the names of a hard link share.
+pub(super) struct File<C> {
+    pub(super) entry: Entry,
+    pub(super) content: C,
+    /// Its position among the entries of all layers.
+    pub(super) number: u64,
+}
+
+struct Named<C> {
+    file: Rc<File<C>>,
     /// The last layer that has it.
     layer: usize,
 }
 
-#[derive(Clone)]
-pub(super) enum Kind {
-    Folder,
-    File(PathBuf),
-    Link(PathBuf),
+impl<C: Default> Tree<C> {
+    pub(super) fn new() -> Tree<C> {
+        let implied = Rc::new(File { entry: Entry::implied_folder(), content: C::default(), number: 0 });
+        let root = Named { file: implied.clone(), layer: 0 };
+        Tree { entries: [(PathBuf::new(), root)].into(), implied, added: 0, layer: 0 }
+    }
 }
 
-impl Tree {
-    /// `contents` is an empty folder.
-    pub(super) fn new(contents: PathBuf) -> Tree {
-        let root = Entry { kind: Kind::Folder, attributes: [0, 0, 0o755], layer: 0 };
-        Tree { entries: [(PathBuf::new(), root)].into(), contents, added: 0, layer: 0 }
-    }
-
-    /// Stores the content of the next file.
-    pub(super) fn store(&self, content: &mut dyn Read, mode: u32, modified: u64) -> io::Result<Kind> {
-        let path = self.contents.join(self.added.to_string());
-        let mut file = File::create(&path)?;
-        io::copy(content, &mut file)?;
-        file.set_permissions(PermissionsExt::from_mode(usual_mode(mode)))?;
-        // Python compares this time with that in a compiled module.
-        file.set_modified(UNIX_EPOCH + Duration::from_secs(modified.min(u32::MAX.into())))?;
-        Ok(Kind::File(path))
-    }
-
-    /// Adds an entry, or removes what a whiteout names. Without a kind, the entry is a device or a FIFO, and only hides what was there.
-    pub(super) fn add(&mut self, path: &Path, kind: Option<Kind>, attributes: Attributes) -> io::Result<()> {
+impl<C> Tree<C> {
+    /// Adds an entry, or removes what a whiteout names. Only its name makes an entry a whiteout.
+    pub(super) fn add(&mut self, entry: Entry, content: C) -> io::Result<()> {
         self.added += 1;
-        let path = self.follow(PathBuf::new(), path, false, &mut 0)?;
+        let path = self.follow(PathBuf::new(), entry.path.as_path(), false, &mut 0)?;
         if self.added.max(self.entries.len()) > MOST_ENTRIES || path.as_os_str().len() > LONGEST_PATH {
             return Err(io::Error::other(format!(
                 "it has more than {MOST_ENTRIES} files, or a path of more than {LONGEST_PATH} bytes"
             )));
         }
-        let (Some(folder), Some(name)) = (path.parent(), path.file_name()) else { return Ok(()) };
+        let (Some(folder), Some(name), layer) = (path.parent(), path.file_name(), self.layer) else {
+            return Ok(());
+        };
         for above in folder.ancestors() {
-            let entry = self.entries.entry(above.to_owned()).or_insert(Entry {
-                kind: Kind::Folder,
-                attributes: [0, 0, 0o755],
-                layer: 0,
-            });
-            entry.layer = self.layer;
-            if !matches!(entry.kind, Kind::Folder) {
+            let named =
+                self.entries.entry(above.to_owned()).or_insert(Named { file: self.implied.clone(), layer });
+            named.layer = layer;
+            if !named.file.is_folder() {
                 return Err(io::Error::other(format!("{path:?} is inside of a file")));
             }
         }
-        let layer = self.layer;
-        match (name.as_bytes().strip_prefix(WHITEOUT), kind) {
+        match name.as_bytes().strip_prefix(WHITEOUT) {
             _ if name.as_bytes() == OPAQUE => self.remove(folder, layer),
-            (Some(b"" | b"." | b".."), _) => {
+            Some(b"" | b"." | b"..") => {
                 return Err(io::Error::other(format!("the whiteout {path:?} names no file")));
             }
-            (Some(hidden), _) => self.remove(&folder.join(OsStr::from_bytes(hidden)), layer),
-            (None, kind) => {
-                if !matches!(
-                    (&kind, self.entries.get(&path)),
-                    (Some(Kind::Folder), Some(Entry { kind: Kind::Folder, .. }))
-                ) {
+            Some(hidden) => self.remove(&folder.join(OsStr::from_bytes(hidden)), layer),
+            None => {
+                let file = match &entry.kind {
+                    Kind::HardLink(target) => self.linked(&path, target.as_path())?,
+                    _ => Rc::new(File { entry, content, number: self.added as u64 }),
+                };
+                if !(file.is_folder() && self.entries.get(&path).is_some_and(|old| old.file.is_folder())) {
                     self.remove(&path, usize::MAX);
                 }
-                self.entries.extend(kind.map(|kind| (path, Entry { kind, attributes, layer })));
+                self.entries.insert(path, Named { file, layer });
             }
         }
         Ok(())
     }
 
-    /// Gives a file another name.
-    pub(super) fn link(&mut self, path: &Path, target: &Path) -> io::Result<()> {
-        match self.entries.get(&self.follow(PathBuf::new(), target, false, &mut 0)?).cloned() {
-            None | Some(Entry { kind: Kind::Folder, .. }) => Err(io::Error::other(format!(
-                "{path:?} is a hard link to {target:?}, which is no file of the image"
-            ))),
-            Some(Entry { kind, attributes, .. }) => self.add(path, Some(kind), attributes),
-        }
+    fn linked(&self, path: &Path, target: &Path) -> io::Result<Rc<File<C>>> {
+        let named = self.entries.get(&self.follow(PathBuf::new(), target, false, &mut 0)?);
+        named.map(|named| named.file.clone()).filter(|file| !file.is_folder()).ok_or_else(|| {
+            io::Error::other(format!("{path:?} is a hard link to {target:?}, which is no file of the image"))
+        })
     }
 
-    /// The real file with the content of a path.
-    pub(super) fn content(&self, path: &Path) -> Option<PathBuf> {
-        match &self.entries.get(&self.follow(PathBuf::new(), path, true, &mut 0).ok()?)?.kind {
-            Kind::File(content) => Some(content.clone()),
-            Kind::Folder | Kind::Link(_) => None,
-        }
+    /// The content of the regular file to which a path leads.
+    pub(super) fn content(&self, path: &Path) -> Option<&C> {
+        let file = &self.entries.get(&self.follow(PathBuf::new(), path, true, &mut 0).ok()?)?.file;
+        matches!(file.entry.kind, Kind::File).then_some(&file.content)
+    }
+
+    /// All paths, with each folder before what it contains.
+    pub(super) fn files(&self) -> impl Iterator<Item = (&Path, &File<C>)> {
+        self.entries.iter().map(|(path, named)| (path.as_path(), &*named.file))
     }
 
     /// Removes a path and all below it, as far as it is from before this layer.
@@ -143,62 +130,27 @@ impl Tree {
             match part {
                 Component::RootDir => at.clear(),
                 Component::ParentDir => _ = at.pop(),
-                Component::Normal(name) => match self.entries.get(&at.join(name)) {
-                    Some(Entry { kind: Kind::Link(target), .. })
-                        if follows_last || parts.peek().is_some() =>
-                    {
-                        *links += 1;
-                        if *links > MOST_LINKS {
-                            return Err(io::Error::other(format!("the links in {path:?} form a loop")));
+                Component::Normal(name) => {
+                    match self.entries.get(&at.join(name)).map(|it| &it.file.entry.kind) {
+                        Some(Kind::Link(target)) if follows_last || parts.peek().is_some() => {
+                            *links += 1;
+                            if *links > MOST_LINKS {
+                                return Err(io::Error::other(format!("the links in {path:?} form a loop")));
+                            }
+                            at = self.follow(at, target.as_path(), true, links)?;
                         }
-                        at = self.follow(at, target, true, links)?;
+                        _ => at.push(name),
                     }
-                    _ => at.push(name),
-                },
+                }
                 Component::CurDir | Component::Prefix(_) => {}
             }
         }
         Ok(at)
     }
+}
 
-    /// Creates the folder `root` with all files. Their attributes become records with a zero byte after each.
-    pub(super) fn write(&self, root: &Path, attributes: &mut dyn Write) -> io::Result<()> {
-        for (path, Entry { kind, attributes: own @ [user, group, mode], .. }) in &self.entries {
-            let real = root.join(path);
-            let usual = match kind {
-                Kind::Folder => fs::create_dir(real).map(|()| 0o755),
-                Kind::File(content) => fs::hard_link(content, real).map(|()| usual_mode(*mode)),
-                Kind::Link(target) => symlink(target, real).map(|()| 0o777),
-            };
-            if *own
-                != [
-                    0,
-                    0,
-                    usual
-                        .map_err(|error| io::Error::other(format!("{path:?} cannot be created: {error}")))?,
-                ]
-            {
-                attributes.write_all(
-                    &[format!("{user} {group} {mode} ").as_bytes(), path.as_os_str().as_bytes(), &[0]]
-                        .concat(),
-                )?;
-            }
-        }
-        attributes.flush()
+impl<C> File<C> {
+    const fn is_folder(&self) -> bool {
+        matches!(self.entry.kind, Kind::Folder)
     }
-}
-
-pub(super) fn read_attributes(records: &[u8]) -> Option<BTreeMap<PathBuf, Attributes>> {
-    let record = |record: &[u8]| {
-        let mut fields = record.splitn(4, |&byte| byte == b' ');
-        let mut number = || str::from_utf8(fields.next()?).ok()?.parse().ok();
-        let attributes = [number()?, number()?, number()?];
-        Some((OsStr::from_bytes(fields.next()?).into(), attributes))
-    };
-    records.split(|&byte| byte == 0).filter(|it| !it.is_empty()).map(record).collect()
-}
-
-/// The permissions of the real file, and those that the model gives it without a record.
-const fn usual_mode(mode: u32) -> u32 {
-    if mode & 0o111 == 0 { 0o644 } else { 0o755 }
 }

@@ -6,6 +6,7 @@ use std::path::Path;
 use std::process::Command;
 use std::{fs, io};
 
+use super::servers::Computer;
 use super::{ACCOUNTS, FILES, scripts, tools};
 
 const CURE: &str = "packages of Debian need Debian or Ubuntu; elsewhere, install the programs yourself and write `packages = []`";
@@ -48,17 +49,22 @@ pub(super) fn is_outdated(folder: &Path) -> bool {
 pub(super) fn unpack(
     request: &str,
     release: Option<&str>,
+    computer: &Computer,
     folder: &Path,
     work: &Path,
 ) -> io::Result<(Vec<String>, Vec<String>)> {
     let work = &work.join(format!("apt-{}", release.unwrap_or_default()));
     let (archives, files) = (work.join("archives"), folder.join(FILES));
+    // An earlier request that has failed may have left some.
+    _ = fs::remove_dir_all(&archives);
     fs::create_dir_all(archives.join("partial"))?;
-    if !work.join("lists").exists() {
+    if !work.join("updated").exists() {
         fs::create_dir_all(work.join("lists/partial"))?;
         fs::write(work.join("apt.conf"), SETTINGS)?;
+        fs::write(work.join("status"), computer.others().map(|(_, text)| text.as_str()).collect::<String>())?;
         release.map_or(Ok(()), |release| add_release(release, work))?;
         tools::run(apt_get(work).args(["update", "--error-on=any"]), CURE)?;
+        fs::write(work.join("updated"), "")?;
     }
     let order = download(request, release, work)?;
     let (mut versions, control) = (Vec::new(), tempfile::tempdir_in(work)?);
@@ -84,16 +90,19 @@ pub(super) fn unpack(
             merge(&files.join(name), &files.join("usr").join(name))?;
         }
     }
-    fs::write(folder.join(INSTALLED), installed().into_keys().map(|name| name + "\n").collect::<String>())?;
+    fs::write(
+        folder.join(INSTALLED),
+        computer.others().map(|(name, _)| format!("{name}\n")).collect::<String>(),
+    )?;
     // A computer that cannot run programs can still fill the cache. Its packages stay outdated.
     let warnings = match stormglass_linux::requirements().into_iter().find_map(|it| it.missing) {
         Some((error, _)) => vec![format!("its scripts have not run, so it brings no accounts: {error}")],
-        None => scripts::run(&order, control.path(), folder)?,
+        None => scripts::run(&order, computer, control.path(), folder)?,
     };
     Ok((versions, warnings))
 }
 
-/// Downloads a package and the dependencies that the computer lacks. Returns their names in the order of their scripts.
+/// Downloads a package and the dependencies that the computer lacks, or that are servers. Returns their names in the order of their scripts.
 fn download(request: &str, release: Option<&str>, work: &Path) -> io::Result<Vec<String>> {
     let install = |action: &str, options: &[&str]| {
         let install = ["install", "--reinstall", "--allow-downgrades", "--no-install-recommends"];
@@ -145,6 +154,7 @@ fn apt_get(work: &Path) -> Command {
     command.current_dir(work).arg("-qq").arg("--config-file").arg(work.join("apt.conf"));
     let places = [
         ("Dir::State::Lists=", "lists"),
+        ("Dir::State::status=", "status"),
         ("Dir::State::extended_states=", "extended_states"),
         ("Dir::Cache=", ""),
         ("Dir::Cache::Archives=", "archives"),

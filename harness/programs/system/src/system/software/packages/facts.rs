@@ -1,15 +1,18 @@
 //! Reads the accounts and folders of packages as the lines of [`Accounts`].
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::fs;
 use std::os::unix::fs::MetadataExt;
-use std::path::{Path, PathBuf};
+use std::path::Path;
 
 use crate::system::software::accounts::Accounts;
+use crate::system::software::cache::sorted;
 
 const INFO: &str = "/var/lib/dpkg/info";
 /// Packages give their accounts folders in these.
 const HOMES: [&str; 4] = ["/var/cache", "/var/lib", "/var/log", "/var/spool"];
+/// The numbers of the accounts that packages add.
+const ADDED: std::ops::Range<u32> = 101..1_000;
 
 /// The texts of `/etc/passwd` and `/etc/group`.
 pub(super) struct Tables {
@@ -47,6 +50,24 @@ impl Tables {
 
     pub(super) fn group(&self, id: u32) -> &str {
         self.groups.get(&id).map_or("root", |it| &it.0)
+    }
+
+    /// Removes the accounts with these names that packages have added, and returns their names.
+    pub(super) fn remove(&mut self, names: &BTreeSet<String>) -> BTreeSet<String> {
+        let mut removed = BTreeSet::new();
+        for table in [&mut self.users, &mut self.groups] {
+            removed.extend(
+                table.extract_if(ADDED, |_, (name, _)| names.contains(name)).map(|(_, (name, _))| name),
+            );
+        }
+        for (_, members) in self.groups.values_mut() {
+            *members = members
+                .split_whitespace()
+                .filter(|it| !removed.contains(*it))
+                .flat_map(|it| [" ", it])
+                .collect();
+        }
+        removed
     }
 
     /// The lines of the wanted users, and of the groups that are wanted or have such a member.
@@ -144,11 +165,4 @@ pub(super) fn of_services(root: &Path) -> Vec<String> {
     // These have placeholders of systemd.
     lines.retain(|line| !line.contains('%'));
     lines
-}
-
-fn sorted(folder: &Path) -> Vec<PathBuf> {
-    let mut paths: Vec<_> =
-        folder.read_dir().into_iter().flatten().flatten().map(|entry| entry.path()).collect();
-    paths.sort();
-    paths
 }

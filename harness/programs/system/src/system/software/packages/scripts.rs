@@ -1,6 +1,7 @@
 //! Runs the scripts with which packages of Debian install themselves. They run as root of a simulated machine, so they change nothing
 //! real, and what they have written becomes a further layer.
 
+use std::collections::BTreeSet;
 use std::net::Ipv4Addr;
 use std::path::Path;
 use std::{fs, io};
@@ -10,10 +11,12 @@ use stormglass_core::time::{Duration, Time};
 use stormglass_linux::{Command, Config, Exit, Notice};
 
 use super::facts::{self, Tables};
+use super::servers::Computer;
 use super::{ACCOUNTS, CONFIGURED, FILES};
 use crate::system::output::text::printable;
 use crate::system::sandbox::{Sandbox, Stuck};
-use crate::system::software::accounts::Accounts;
+use crate::system::software::accounts::{Accounts, LATER};
+use crate::system::software::cache::check_interruption;
 
 /// The scripts begin this long before a run with the usual date, and must have ended by then.
 const HEAD_START: Duration = Duration::from_secs(12 * 3_600);
@@ -37,15 +40,24 @@ const INSTALL: &str = "export DPKG_MAINTSCRIPT_PACKAGE=$1 DPKG_MAINTSCRIPT_ARCH=
     [ ! -x $scripts.postinst ] || DPKG_MAINTSCRIPT_NAME=postinst $scripts.postinst configure ''";
 
 /// Runs the scripts of these packages in order. Each has a folder in `control`. Returns a line for each one that has failed.
-pub(super) fn run(packages: &[String], control: &Path, folder: &Path) -> io::Result<Vec<String>> {
-    let before = Accounts::new(&Tables::in_folder(Path::new("/")).lines(&|_| true, &|_| true).join("\n"));
-    let (mut sandbox, mut failures) = (boot(&before, control, folder)?, Vec::new());
+pub(super) fn run(
+    packages: &[String],
+    computer: &Computer,
+    control: &Path,
+    folder: &Path,
+) -> io::Result<Vec<String>> {
+    // The scripts of a server that is also installed must find neither its accounts nor its settings.
+    let (mut tables, hidden) = (Tables::in_folder(Path::new("/")), computer.settings_of(packages));
+    let removed = tables.remove(&computer.words_for_accounts(packages));
+    let before = Accounts::new(&tables.lines(&|_| true, &|_| true).join("\n"));
+    let (mut sandbox, mut failures) = (boot(&before, &hidden, control, folder)?, Vec::new());
     let has_script = |package: &&String| {
         ["preinst", "postinst"].iter().any(|name| control.join(package).join(name).exists())
     };
     for package in packages.iter().filter(has_script) {
         failures
             .extend(install(&mut sandbox, package).err().map(|why| format!("the script of {package} {why}")));
+        check_interruption()?;
     }
     let snapshot = sandbox.with(stormglass_linux::Machine::snapshot_with_run)?;
     snapshot.export(control, &|path| ["/etc", "/etc/passwd", "/etc/group"].contains(&path))?;
@@ -67,20 +79,28 @@ pub(super) fn run(packages: &[String], control: &Path, folder: &Path) -> io::Res
     // A dependency that this computer has may have created the account.
     let usual = Accounts::new("");
     let is_used = |name: &str| {
-        !usual.has_user(name)
+        !removed.contains(name)
+            && !usual.has_user(name)
             && !usual.has_group(name)
             && lines.iter().any(|it| it.split(' ').skip(1).take(2).any(|it| it == name))
     };
     lines.extend(facts::of_computer(&is_used));
+    lines.extend(hidden.iter().map(|path| format!("{LATER}hidden {path}")));
     fs::write(folder.join(ACCOUNTS), lines.join("\n") + "\n")?;
     Ok(failures)
 }
 
-fn boot(accounts: &Accounts, control: &Path, folder: &Path) -> io::Result<Sandbox> {
+fn boot(
+    accounts: &Accounts,
+    hidden: &BTreeSet<String>,
+    control: &Path,
+    folder: &Path,
+) -> io::Result<Sandbox> {
     let mut config = Config::new("localhost", Ipv4Addr::new(10, 0, 0, 1));
     (config.layers, config.mounts) =
         (vec![folder.join(FILES)], vec![("/tmp/control".to_owned(), control.to_owned())]);
     config.host.user = accounts.user(Some("root")).map_err(io::Error::other)?;
+    config.host.hidden = hidden.iter().map(Into::into).collect();
     config.limits.computing = Duration::from_secs(120);
     let date = Time::from_nanos(EPOCH.as_nanos() - HEAD_START.as_nanos());
     let mut sandbox = Sandbox::boot(config, date, 0).map_err(io::Error::other)?;
@@ -112,7 +132,7 @@ fn install(sandbox: &mut Sandbox, package: &str) -> Result<(), String> {
             output.extend(notices.into_iter().flat_map(|notice| {
                 if let Notice::Output(_, _, bytes) = notice { bytes } else { Vec::new() }
             }));
-            true
+            check_interruption().is_ok()
         });
     let threads = sandbox.with(|machine, _| Vec::from_iter(machine.describe_threads(0)));
     sandbox.with(|machine, host| machine.kill(None, host));

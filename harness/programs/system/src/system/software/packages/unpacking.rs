@@ -1,19 +1,22 @@
 //! Fills the cache. A package appears in it complete, or not at all.
 
+use std::cell::LazyCell;
 use std::fs;
 use std::io::{self, Write};
-use std::path::{self, Path, PathBuf};
+use std::path::{Path, PathBuf};
 use std::process::Command;
 
-use tempfile::TempDir;
-
-use super::{FILES, FORMS, Origin, Package, cache, conda, debian, tools};
+use super::servers::Computer;
+use super::{ALSO_INSTALLED, FILES, FORMS, Origin, Package, conda, debian, entry, tools};
+use crate::system::software::cache::{self, Work, check_interruption, is_read_only};
 use crate::system::software::layers::Layers;
 
 const VERSIONS: &str = "versions";
+const AS_INSTALLED: &str =
+    "this server is used as it is installed, with your settings and without its first data";
 
-/// Unpacks packages such as `debian:etcd-server` and `conda:consul=1.7.3` into the cache of the user, unless they are there or are
-/// installed. It writes a line about each one to `out`.
+/// Unpacks packages such as `debian:etcd-server` and `conda:consul=1.7.3` into the cache of the user, unless they are there, or are
+/// installed and no servers. It writes a line about each one to `out`.
 ///
 /// The cache is `$STORMGLASS_PACKAGES`, or `stormglass/packages` in `$XDG_CACHE_HOME` or `~/.cache`. The scripts of packages run only in the simulation.
 ///
@@ -23,46 +26,84 @@ pub fn unpack(packages: &[String], out: &mut dyn Write) -> io::Result<()> {
     let invalid = |error| io::Error::other(format!("{error}; write {FORMS}"));
     let packages = packages.iter().map(|text| Package::parse(text).map_err(invalid));
     let packages = packages.collect::<io::Result<Vec<_>>>()?;
-    let cache = path::absolute(cache().map_err(io::Error::other)?)?;
-    let mut work = None;
+    let cache = cache::folder()?;
+    cache::remove_abandoned(&cache);
+    let (work, computer) = (Work::inside(&cache), LazyCell::new(Computer::read));
     for package in packages {
         let folder = cache.join(package.folder());
         let is_unpacked = folder.join(FILES).is_dir();
-        if let Some(version) = (!is_unpacked).then(|| package.installed_version()).flatten() {
-            writeln!(out, "installed {package}: {} {version}", package.name)?;
-        } else if is_unpacked && !debian::is_outdated(&folder) {
-            writeln!(out, "cached    {package}: {}", summary(&package, &folder))?;
-        } else {
-            let warnings = add(&package, &cache, &mut work).map_err(|error| {
-                io::Error::other(format!("`{package}` cannot be unpacked into {}: {error}", cache.display()))
-            })?;
-            writeln!(out, "unpacked  {package}: {}, in {}", summary(&package, &folder), folder.display())?;
-            warnings.iter().try_for_each(|warning| writeln!(out, "  warning: {warning}"))?;
-        }
+        let installed = (!is_unpacked).then(|| package.installed_version()).flatten();
+        let is_needed = match installed {
+            Some(_) => computer.is_server(package.name),
+            None => !is_unpacked || debian::is_outdated(&folder),
+        };
+        let (line, warnings) = match (is_needed.then(|| add(&package, &computer, &cache, &work)), installed) {
+            (Some(Ok(warnings)), _) => (
+                format!("unpacked  {package}: {}, in {}", summary(&package, &folder), folder.display()),
+                warnings,
+            ),
+            (result, Some(version)) => {
+                let failure = result.and_then(Result::err);
+                let warning =
+                    failure.map(|error| format!("{AS_INSTALLED}, because it cannot be unpacked: {error}"));
+                (format!("installed {package}: {} {version}", package.name), Vec::from_iter(warning))
+            }
+            (Some(Err(error)), None) if !(is_unpacked && is_read_only(&error)) => {
+                let place = cache.display();
+                return Err(io::Error::other(format!(
+                    "`{package}` cannot be unpacked into {place}: {error}"
+                )));
+            }
+            (result, None) => {
+                let failure = result.and_then(Result::err);
+                let warning =
+                    failure.map(|error| format!("it may lack accounts or dependencies, and {error}"));
+                (format!("cached    {package}: {}", summary(&package, &folder)), Vec::from_iter(warning))
+            }
+        };
+        check_interruption()?;
+        writeln!(out, "{line}")?;
+        warnings.iter().try_for_each(|warning| writeln!(out, "  warning: {warning}"))?;
         out.flush()?;
     }
     Ok(())
 }
 
-/// The first call creates `work`, the folder for everything temporary. Returns warnings.
-fn add(package: &Package<'_>, cache: &Path, work: &mut Option<TempDir>) -> io::Result<Vec<String>> {
+/// A note for each of these packages that is a server of this computer, and that the cache lacks.
+#[must_use]
+pub fn notes_on_installed(packages: &[String]) -> Vec<String> {
+    let (cache, computer) = (cache::folder().unwrap_or_default(), LazyCell::new(Computer::read));
+    let is_server = |it: Package<'_>| it.installed_version().is_some() && computer.is_server(it.name);
+    let servers = packages
+        .iter()
+        .filter(|name| entry(&cache, name).is_none() && Package::parse(name).is_ok_and(is_server));
+    servers
+        .map(|name| {
+            format!("{name}: {AS_INSTALLED}; `stormglass unpack {name}` gets it as it is on other computers")
+        })
+        .collect()
+}
+
+/// Returns warnings.
+fn add(package: &Package<'_>, computer: &Computer, cache: &Path, work: &Work) -> io::Result<Vec<String>> {
+    let (own, folder) = (work.folder()?, cache.join(package.folder()));
     fs::create_dir_all(cache.join(package.origin.name()))?;
-    let work = match work {
-        Some(work) => work.path(),
-        None => work.insert(TempDir::with_prefix_in(".unpacking-", cache)?).path(),
-    };
-    let (own, folder) = (TempDir::new_in(work)?, cache.join(package.folder()));
-    let new = own.path().join("new");
+    let work = work.path()?;
+    let new = own.join("new");
     fs::create_dir(&new)?;
     let (mut versions, warnings) = match package.origin {
-        Origin::Debian => debian::unpack(&package.request(), package.release, &new, work)?,
+        Origin::Debian => debian::unpack(&package.request(), package.release, computer, &new, work)?,
         Origin::Conda => (conda::unpack(&package.request(), &new, work)?, Vec::new()),
     };
     versions.sort();
     fs::write(new.join(VERSIONS), versions.join("\n") + "\n")?;
     compile_python(&new.join(FILES), package.origin);
+    if package.installed_version().is_some() && computer.is_server(package.name) {
+        fs::write(new.join(ALSO_INSTALLED), "")?;
+    }
+    check_interruption()?;
     if debian::is_outdated(&folder) {
-        fs::rename(&folder, own.path().join("old"))?;
+        fs::rename(&folder, own.join("old"))?;
     }
     // Another process may have unpacked the same package meanwhile.
     fs::rename(new, &folder)
@@ -83,7 +124,8 @@ fn compile_python(files: &Path, origin: Origin) {
     if folders.is_empty() {
         return;
     }
-    let python = Layers(Some(vec![files.to_owned()])).real(&Path::new("/").join(prefix).join("bin/python3"));
+    let python = Layers { folders: Some(vec![files.to_owned()]), ..Layers::default() }
+        .real(&Path::new("/").join(prefix).join("bin/python3"));
     let mut command = Command::new(&python);
     if python.starts_with(files) {
         command.env("LD_LIBRARY_PATH", libraries.join("x86_64-linux-gnu"));
@@ -104,7 +146,7 @@ fn compile_python(files: &Path, origin: Origin) {
 }
 
 /// `zookeeper 3.8.0-11 with 40 dependencies`.
-fn summary(package: &Package<'_>, folder: &Path) -> String {
+pub(super) fn summary(package: &Package<'_>, folder: &Path) -> String {
     let versions = fs::read_to_string(folder.join(VERSIONS)).unwrap_or_default();
     let (own, others): (Vec<&str>, Vec<&str>) =
         versions.lines().partition(|line| line.split(' ').next() == Some(package.name));
