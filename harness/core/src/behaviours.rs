@@ -57,6 +57,7 @@ pub struct Behaviours {
     /// A busy wait whose state never repeats keeps its turn until it exceeds the limit on computing.
     pub busy_waits_keep_turn: bool,
     /// A container is a service on its host. It has no process 1, and its process numbers, memory folders and names outlast a restart.
+    /// Files have no privileges or access control lists, images have no FIFOs or hard links, and installed servers are used as they are.
     pub containers_are_services: bool,
 }
 

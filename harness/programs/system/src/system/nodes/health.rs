@@ -1,28 +1,13 @@
 //! The health check of a node, by the rules of Docker.
 
-use stormglass_core::time::{Duration, Time};
+use stormglass_core::time::Duration;
 use stormglass_linux::{Exit, Job};
 
 use super::ProgramNode;
-use super::service::Stage;
-use super::side_commands::Helper;
+use super::service::{Helper, Stage};
 use crate::system::host::context::Cx;
 use crate::system::host::event::{Event, Timer};
 use crate::system::output::text::excerpt;
-
-/// The checks since the last start of the program.
-#[derive(Clone, Default)]
-pub(super) struct Probes {
-    /// The failures in a row that count.
-    failures: u32,
-    /// When the running check began, and when the last one that has ended did.
-    began: Time,
-    pub(super) judged: Time,
-    /// The last line that the running one has printed.
-    pub(super) printed: String,
-    /// Why the last one has failed, if it has.
-    pub(super) failure: Option<String>,
-}
 
 impl ProgramNode {
     pub(super) fn await_probe(&self, cx: &mut Cx<'_>) {

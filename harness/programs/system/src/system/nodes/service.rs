@@ -14,16 +14,15 @@
 use std::io;
 
 use stormglass_core::disk::{SyncId, SyncTarget};
+use stormglass_core::id::ClientId;
 use stormglass_core::time::Time;
 use stormglass_files::programs::Dependency;
 use stormglass_linux::Job;
 use stormglass_linux::internal::containers;
 use stormglass_linux::net::Errno;
 
-use super::health::Probes;
 use super::incarnation::Incarnation;
 use super::restarts::{Backoff, EarlyExits};
-use super::side_commands::Helper;
 use crate::system::host::driver::{Input, Storage};
 use crate::system::host::errors::not_written;
 use crate::system::output::evidence::Evidence;
@@ -85,6 +84,30 @@ pub(super) enum Action {
     SetUp(usize),
     Mark,
     Launch,
+}
+
+/// The health checks since the last start of the program.
+#[derive(Clone, Default)]
+pub(super) struct Probes {
+    /// The failures in a row that count.
+    pub(super) failures: u32,
+    /// When the running check began, and when the last one that has ended did.
+    pub(super) began: Time,
+    pub(super) judged: Time,
+    /// The last line that the running one has printed.
+    pub(super) printed: String,
+    /// Why the last one has failed, if it has.
+    pub(super) failure: Option<String>,
+}
+
+/// A command beside the program.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(super) enum Helper {
+    Probe,
+    /// The next one of `once-ready`.
+    Step,
+    /// The test command of this client.
+    Test(ClientId),
 }
 
 impl Service {

@@ -6,7 +6,7 @@ use stormglass_core::time::Duration;
 use stormglass_linux::{Exit, Job};
 
 use super::ProgramNode;
-use super::service::Stage;
+use super::service::{Helper, Stage};
 use crate::system::host::cluster_state::ClusterState;
 use crate::system::host::context::Cx;
 use crate::system::host::event::Event;
@@ -18,16 +18,6 @@ use crate::system::workloads::kind::WorkloadKind;
 
 /// The last test command stops all faults for the rest of the run.
 const FOR_EVER: Duration = Duration::from_secs(1 << 30);
-
-/// A command beside the program.
-#[derive(Clone, Copy, PartialEq, Eq)]
-pub(super) enum Helper {
-    Probe,
-    /// The next one of `once-ready`.
-    Step,
-    /// The test command of this client.
-    Test(ClientId),
-}
 
 impl ProgramNode {
     pub(super) fn start_step(&mut self, cx: &mut Cx<'_>) {

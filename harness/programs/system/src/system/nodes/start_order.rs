@@ -5,8 +5,7 @@ use stormglass_core::time::Duration;
 use stormglass_files::programs::Dependency;
 
 use super::ProgramNode;
-use super::health::Probes;
-use super::service::{Action, Stage};
+use super::service::{Action, Probes, Stage};
 use crate::system::host::cluster_state::ClusterState;
 use crate::system::host::context::Cx;
 use crate::system::host::event::{Event, Message, Timer};
