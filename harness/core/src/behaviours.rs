@@ -59,6 +59,8 @@ pub struct Behaviours {
     /// A container is a service on its host. It has no process 1, and its process numbers, memory folders and names outlast a restart.
     /// Files have no privileges or access control lists, images have no FIFOs or hard links, and installed servers are used as they are.
     pub containers_are_services: bool,
+    /// Writing to the settings of TCP in `/proc/sys` has no effect, and a connection gives up after 15 retries, however long these take.
+    pub tcp_ignores_sysctls: bool,
 }
 
 impl Behaviours {
@@ -92,6 +94,7 @@ impl Behaviours {
             polls_once: format < 4,
             busy_waits_keep_turn: format < 4,
             containers_are_services: format < 4,
+            tcp_ignores_sysctls: format < 4,
         }
     }
 }

@@ -21,6 +21,9 @@ pub struct Commons {
     pub holds_faults: bool,
     /// No fault of processes, disks or clocks hits these nodes.
     pub spared: Vec<NodeId>,
+    /// The indexes of the hosts that the engine has stopped, until the system takes them. A host without power cannot say so itself.
+    #[doc(hidden)]
+    pub stopped: Vec<usize>,
     /// What the host has done in this step that the engine cannot see in its effects.
     pub noticed: Vec<Noticed>,
     /// Whether a step of the plan waits for the answer that a client receives now. The client must then not hold up its rest.
@@ -41,6 +44,9 @@ pub enum Noticed {
     Condition(&'static str),
     /// A thread is preempted at the place with this number, and held back for this long.
     Preempted(u32, Duration),
+    /// A fault has hit this many of its lookups.
+    #[doc(hidden)]
+    DisturbedLookups(u64),
 }
 
 /// The value that a system keeps in its commons.
@@ -73,6 +79,7 @@ impl Clone for Commons {
             state,
             woken: self.woken.clone(),
             spared: self.spared.clone(),
+            stopped: self.stopped.clone(),
             noticed: Vec::new(),
             platform: self.platform.clone(),
             ..*self

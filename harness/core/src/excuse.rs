@@ -38,6 +38,8 @@ pub enum Harm {
     KillsClient,
     /// Its nodes get a stop signal, and time to finish their work.
     StopsGracefully,
+    /// Programs may notice it only minutes after its end.
+    Lingers,
 }
 
 /// A fault that has begun, with what it does.

@@ -2,6 +2,7 @@
 
 pub mod event;
 pub mod evidence;
+pub mod network;
 pub mod platform;
 mod check_facts;
 

@@ -76,6 +76,10 @@ pub trait System: Clone + Send + Sync + 'static {
     #[doc(hidden)]
     const CONNECTIONS: Option<crate::internal::ConnectionsOf<Self::Node>> = None;
 
+    /// The connections that a NAT could forget.
+    #[doc(hidden)]
+    const FLOWS: Option<crate::internal::network::FlowsOf<Self>> = None;
+
     /// The details of its messages, timers and events in a trace.
     #[doc(hidden)]
     const DETAILS: Option<crate::internal::event::DetailsOf<Self>> = None;
@@ -373,6 +377,9 @@ pub enum HostEvent {
     /// From now on, threads are preempted like this. A node that restarts gets this event again, before [`Node::on_start`].
     #[doc(hidden)]
     Preempt(Option<Preemption>),
+    /// From now on, lookups suffer this. A node that restarts gets this event again, before [`Node::on_start`].
+    #[doc(hidden)]
+    Lookups(Option<crate::internal::network::LookupFault>),
 }
 
 /// The parameters of the fault `preempt`.

@@ -51,7 +51,7 @@ pub use client::{Answer, Choice, Client, Meaning, Neighbors, Protocol, Request, 
 pub use containers::{Build, Dependency, Health, Restart, Volume};
 pub use date::Date;
 pub use forms::{Nodes, TextOr};
-pub use hosts::{FileSystem, Lookups};
+pub use hosts::{Attachment, FileSystem, Lookups};
 #[doc(hidden)]
 pub use judging::SetUp;
 pub use judging::{Checker, RoleBounds};
@@ -240,6 +240,21 @@ pub struct Program {
     #[serde(default)]
     #[cfg_attr(feature = "scenarios", schemars(with = "Vec<String>"))]
     pub addresses: Vec<Ipv4Addr>,
+    /// With an `image` and one node: a further name, which is the one that reverse lookups find.
+    pub container_name: Option<String>,
+    /// With an `image`: its networks, in the order in which it asks them for a name. Containers without a network in common neither find nor reach
+    /// each other. Default: it is on all networks.
+    #[serde(default)]
+    pub networks: Vec<Attachment>,
+    /// With an `image`: names that only this group knows, each with the group of containers that it stands for.
+    #[serde(default)]
+    pub links: BTreeMap<String, String>,
+    /// Settings of TCP: `"net.ipv4.tcp_retries2" = "5"`.
+    #[serde(default)]
+    pub sysctls: BTreeMap<String, String>,
+    /// The options in `/etc/resolv.conf`, such as `timeout:1`.
+    #[serde(default)]
+    pub dns_options: Vec<String>,
     /// The files or folders whose lines belong to the log, in addition to standard output, standard error, `/dev/log` and `/var/log`. `*`
     /// stands for any text, and an item that begins with `!` excludes files.
     #[serde(default)]

@@ -295,6 +295,7 @@ impl<S: System> Hosts<S> {
         self.disarm_crash(host);
         if let Some(node) = self.nodes.get_mut(host as usize) {
             *node = None;
+            self.common.0.commons.stopped.extend(S::OPERATING_SYSTEM.then_some(host as usize));
         }
         self.common.0.activity[host as usize].gate = Gate::Down;
         self.timers[host as usize].clear();

@@ -6,6 +6,7 @@
 use fixedbitset::FixedBitSet;
 use stormglass_core::cluster::Cluster;
 use stormglass_core::random::{CausalId, Draws, Purpose, Ratio};
+use stormglass_core::sorted::SortedMap;
 use stormglass_core::time::{Duration, Time};
 use stormglass_plan::effect::Effect;
 use stormglass_plan::latency::Latency;
@@ -73,6 +74,8 @@ pub(crate) struct Network {
     pub(crate) traffic: Traffic,
     /// What filters have chosen with the last message.
     pub(crate) choices: Vec<String>,
+    /// The connections whose packets vanish, each with the index of its fault in the plan.
+    forgotten: SortedMap<u64, usize>,
 }
 
 /// The delays between regions.
@@ -182,6 +185,7 @@ impl Network {
             filters: Vec::new(),
             traffic: Traffic::Unknown,
             choices: Vec::new(),
+            forgotten: SortedMap::new(),
         };
         network.set_links(settings, cluster);
         network
@@ -381,6 +385,16 @@ impl Network {
         self.uniform = None;
     }
 
+    /// A fault forgets a connection for good. Returns whether it is the first one that does.
+    pub(crate) fn forget(&mut self, flow: u64, fault: usize) -> bool {
+        self.uniform = None;
+        self.forgotten_by(flow).is_none() && self.forgotten.insert(flow, fault).is_none()
+    }
+
+    pub(crate) fn forgotten_by(&self, flow: u64) -> Option<usize> {
+        self.forgotten.get(&flow).copied()
+    }
+
     /// What the active fault with this index in the plan has done to messages so far.
     pub(crate) fn effect_of(&self, fault: usize) -> Effect {
         let mut effect = Effect::default();
@@ -414,6 +428,7 @@ impl Network {
                 if only_delays
                     && self.links.is_empty()
                     && self.faults.is_empty()
+                    && self.forgotten.is_empty()
                     && self.regions.is_none() =>
             {
                 let delays = max.as_nanos().checked_sub(min.as_nanos())?.checked_add(1)?;

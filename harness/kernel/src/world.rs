@@ -49,6 +49,7 @@ mod operations;
 mod control;
 mod controlled;
 mod faults;
+mod forgetting;
 mod lifecycle;
 mod changes;
 mod versions;

@@ -11,7 +11,7 @@ use stormglass_core::system::{Role, System};
 use stormglass_core::time::{Duration, Time};
 
 use crate::boot::{self, Boot};
-use crate::nemesis::{FaultSource, Features, Participants, Storm, end_of};
+use crate::nemesis::{FaultSource, Features, Participants, Storm, end_of, forgetting};
 use crate::plan::{FORMAT, OpenPlan, OpenPlannedFault, Plan, TIMED, Timeline};
 use crate::problem::Problem;
 use crate::random;
@@ -127,7 +127,7 @@ fn draw(
     }
     let drawn_for = storm.clone();
     scripted::widen(storm, scenario);
-    let timeline = storm.phases.timeline();
+    let mut timeline = storm.phases.timeline();
     let clients = cluster.clients().count() as u32;
     let mut faults = timed_faults(&scenario.faults, seed, &timeline);
     let mut changes = scenario.changes.clone();
@@ -140,10 +140,13 @@ fn draw(
         let participants =
             Participants { nodes, clients, leaders, facts, has_conditions, may_lose_a_copy, features };
         let kinds = &nemesis.kinds_for(&participants);
-        let (storm, timeline) = (&drawn_for, drawn_for.phases.timeline());
+        let (nodes, times) = (cluster.nodes(), drawn_for.phases.timeline());
         let source =
-            FaultSource { kinds, nemesis, seed, storm, timeline, participants, nodes: cluster.nodes() };
-        faults.extend(source.draw());
+            FaultSource { kinds, nemesis, seed, storm: &drawn_for, timeline: times, participants, nodes };
+        let mut drawn = source.draw();
+        forgetting::complete(storm, scenario, &mut drawn);
+        timeline = storm.phases.timeline();
+        faults.extend(drawn);
         if scenario.script.is_none() {
             source.roll_out(scenario, &system.mixed_settings, &mut changes);
         }

@@ -297,6 +297,8 @@ faults! {
     new_address::NewAddress = 49,
     oom_kill::OomKill = 50,
     no_descriptors::NoDescriptors = 51,
+    forget::Forget = 52,
+    bad_lookups::BadLookups = 53,
 }
 
 impl OpenFault {

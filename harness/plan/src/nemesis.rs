@@ -88,6 +88,7 @@ pub(crate) use shape::{Storm, has_bounds};
 mod chains;
 mod dense;
 mod follow_up;
+pub(crate) mod forgetting;
 mod lasting;
 mod late_messages;
 mod long;

@@ -4,6 +4,7 @@ mod building;
 mod cache;
 mod giving_up;
 mod life;
+mod networks;
 mod outside;
 mod parts;
 mod released;

@@ -8,9 +8,9 @@ use crate::reach::FIRED;
 use crate::time::{Duration, Time};
 use crate::trace::{Kind, LOSS, PREEMPTED, ROLE, Record, STUCK};
 
-const DROP_REASONS: [DropReason; 6] = {
+const DROP_REASONS: [DropReason; 7] = {
     use DropReason::*;
-    [Random, LinkCut, Refused, QueueFull, Undecodable, ReceiverDown]
+    [Random, LinkCut, Refused, QueueFull, Undecodable, ReceiverDown, Forgotten]
 };
 
 impl Event {

@@ -89,6 +89,7 @@ pub enum DropReason {
     QueueFull,
     Undecodable,
     ReceiverDown,
+    Forgotten,
 }
 
 /// The changes of one file or name that a loss of power has undone.
@@ -239,6 +240,7 @@ impl DropReason {
             DropReason::QueueFull => "the queue of the link is full",
             DropReason::Undecodable => "its bytes no longer decode",
             DropReason::ReceiverDown => "the receiver is down",
+            DropReason::Forgotten => "its connection is forgotten",
         }
     }
 }

@@ -28,11 +28,24 @@ pub enum FileSystem {
 #[serde(rename_all = "kebab-case")]
 #[non_exhaustive]
 pub enum Lookups {
-    /// It knows all names, whatever happens.
+    /// No fault of the network reaches it. It knows all names, but a container knows those of another one only while that runs.
     #[default]
     Local,
-    /// It asks the nodes with that name. One that is down or cut off is missing from the answer, as a stopped container is in Docker.
+    /// It asks the nodes with that name. One that is down or cut off is missing from the answer.
     Remote,
+}
+
+/// A network that the containers of a group are on.
+#[derive(Clone, Debug, Deserialize)]
+#[cfg_attr(feature = "scenarios", derive(schemars::JsonSchema))]
+#[serde(rename_all = "kebab-case", deny_unknown_fields)]
+#[non_exhaustive]
+pub struct Attachment {
+    /// The name of the network. Each name of a container is also found as `NAME.NETWORK`.
+    pub name: String,
+    /// Further names that the group has on this network.
+    #[serde(default)]
+    pub aliases: Vec<String>,
 }
 
 pub(super) fn check(groups: &BTreeMap<String, Program>) -> Result<(), Problem> {
@@ -41,6 +54,7 @@ pub(super) fn check(groups: &BTreeMap<String, Program>) -> Result<(), Problem> {
         |group: &Program| group.nodes.as_ref().filter(|it| matches!(it, Nodes::Count(_))).map(Nodes::count);
     let nodes = groups.values().try_fold(0_u32, |sum, group| Some(sum.saturating_add(counted(group)?)));
     for (name, group) in groups {
+        check_networks(group, groups, &format!("params.program.{name}"))?;
         let at = |key: &str, index: usize| format!("params.program.{name}.{key}[{index}]");
         for (key, len) in [("hostnames", group.hostnames.len()), ("addresses", group.addresses.len())] {
             if len > 0 && group.nodes.as_ref().is_none_or(|nodes| nodes.count() as usize != len) {
@@ -88,6 +102,51 @@ pub(super) fn check(groups: &BTreeMap<String, Program>) -> Result<(), Problem> {
         }
     }
     Ok(())
+}
+
+fn check_networks(group: &Program, groups: &BTreeMap<String, Program>, path: &str) -> Result<(), Problem> {
+    let problem = |key: &str, why: &str| Problem::new(format!("{path}.{key}"), why);
+    let named = [
+        ("container-name", group.container_name.is_some()),
+        ("networks", !group.networks.is_empty()),
+        ("links", !group.links.is_empty()),
+    ];
+    if let Some((key, _)) = named.into_iter().find(|&(_, is_named)| is_named && group.image.is_none()) {
+        return Err(problem(
+            key,
+            "only the container of an `image` has this; other hosts are on all networks",
+        ));
+    }
+    if group.container_name.is_some() && group.nodes.as_ref().is_none_or(|nodes| nodes.count() != 1) {
+        return Err(
+            problem("container-name", "this name needs `nodes = 1`").help("several nodes have `hostnames`")
+        );
+    }
+    let mut names =
+        Vec::from_iter(group.container_name.iter().map(|name| ("container-name".to_owned(), name)));
+    let containers =
+        Vec::from_iter(groups.iter().filter(|(_, it)| it.image.is_some()).map(|(name, _)| &name[..]));
+    for (alias, name) in &group.links {
+        let key = format!("links.\"{alias}\"");
+        if !containers.contains(&&name[..]) {
+            return Err(Problem::unknown(format!("{path}.{key}"), "group with an image", name, &containers));
+        }
+        names.push((key, alias));
+    }
+    for (index, network) in group.networks.iter().enumerate() {
+        if network.name.is_empty() {
+            return Err(problem(&format!("networks[{index}].name"), "the name of a network cannot be empty"));
+        }
+        let aliases = network.aliases.iter().enumerate();
+        names.extend(aliases.map(|(number, alias)| (format!("networks[{index}].aliases[{number}]"), alias)));
+    }
+    names
+        .into_iter()
+        .try_for_each(|(key, name)| check_name(name, true).map_err(|why| problem(&key, &why)))?;
+    let is_wrong = |option: &String| option.is_empty() || option.contains(char::is_control);
+    group.dns_options.iter().position(is_wrong).map_or(Ok(()), |index| {
+        Err(problem(&format!("dns-options[{index}]"), "this is no option").expected("such as `timeout:1`"))
+    })
 }
 
 /// The name of a container hides that which Stormglass gives to a host.

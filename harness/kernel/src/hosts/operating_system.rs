@@ -4,6 +4,7 @@
 use stormglass_core::internal::behaviours_of;
 use stormglass_core::random::CausalId;
 use stormglass_core::system::{Client as _, Node as _, System};
+use stormglass_core::time::Time;
 
 use super::{Hosts, Input};
 
@@ -41,6 +42,11 @@ impl<S: System> Hosts<S> {
         S::OPERATING_SYSTEM
             && self.is_killed(host)
             && !behaviours_of(self.disk(host as usize)).kill_aborts_syncs
+    }
+
+    /// What the monotonic clock of a host shows.
+    pub(crate) fn elapsed(&self, host: usize, now: Time) -> Time {
+        self.common.0.machines[host].clock.local().elapsed(now)
     }
 
     pub(crate) fn take_disturbed_calls(&mut self, host: u32) -> u64 {

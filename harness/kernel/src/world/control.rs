@@ -10,7 +10,7 @@ use stormglass_core::milestone::Milestone;
 use stormglass_core::random::CausalId;
 use stormglass_core::system::{HostEvent, Role};
 use stormglass_core::time::{Duration, Time};
-use stormglass_plan::fault::Release;
+use stormglass_plan::fault::{Forget, Release};
 use stormglass_plan::plan::OpenPlan;
 
 use super::key_of;
@@ -72,6 +72,7 @@ pub(super) trait Control {
     fn change_clock(&mut self, host: u32, id: CausalId, change: &dyn Fn(&mut HostClock) -> bool);
     fn release(&mut self, is_released: &dyn Fn(usize, &Release) -> bool);
     fn reset(&mut self, reset: Reset, id: CausalId);
+    fn forget(&mut self, links: &Reset, fault: &Forget);
 }
 
 impl dyn Control + '_ {

@@ -10,7 +10,7 @@ use stormglass_core::milestone::Milestone;
 use stormglass_core::random::CausalId;
 use stormglass_core::system::{HostEvent, Node as _, Role, System};
 use stormglass_core::time::{Duration, Time};
-use stormglass_plan::fault::Release;
+use stormglass_plan::fault::{Forget, Release};
 use stormglass_plan::plan::OpenPlan;
 
 use super::control::{Control, Parts};
@@ -142,5 +142,9 @@ impl<S: System> Control for World<S> {
 
     fn reset(&mut self, reset: Reset, id: CausalId) {
         World::reset(self, reset, id);
+    }
+
+    fn forget(&mut self, links: &Reset, fault: &Forget) {
+        World::forget(self, links, fault);
     }
 }

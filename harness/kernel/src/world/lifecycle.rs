@@ -126,9 +126,11 @@ impl<S: System> World<S> {
         if S::OPERATING_SYSTEM && self.hosts.process_paused_by(host).is_some() {
             self.notify(host, id, HostEvent::Paused);
         }
-        for (kind, cause) in
-            [(OpenKind::ShortIo, id.child(FOLLOW_UP)), (OpenKind::Preempt, id.child(FOLLOW_UP).child(0))]
-        {
+        for (kind, cause) in [
+            (OpenKind::ShortIo, id.child(FOLLOW_UP)),
+            (OpenKind::Preempt, id.child(FOLLOW_UP).child(0)),
+            (OpenKind::BadLookups, id.child(FOLLOW_UP).child(1)),
+        ] {
             if S::OPERATING_SYSTEM && self.faults.latest(&self.plan, host, kind).is_some() {
                 self.control().tell_host(host, cause, kind);
             }

@@ -6,6 +6,7 @@ use stormglass_core::id::Address;
 use stormglass_core::random::CausalId;
 use stormglass_core::system::System;
 use stormglass_plan::internal::points::{Point, Reached};
+use stormglass_plan::kind::OpenKind;
 use stormglass_plan::trigger::{NodeEvent, Stage, Trigger};
 
 use super::World;
@@ -69,6 +70,11 @@ impl<S: System> World<S> {
                 Noticed::Rename => (NodeEvent::Rename, ""),
                 Noticed::UnusualLine => (NodeEvent::UnusualLine, ""),
                 Noticed::Condition(name) => (NodeEvent::Condition, name),
+                Noticed::DisturbedLookups(count) => {
+                    let fault = self.faults.latest(&self.plan, host, OpenKind::BadLookups);
+                    fault.into_iter().for_each(|fault| self.faults.effect(fault).disturbed += count);
+                    continue;
+                }
                 Noticed::Preempted(place, span) => {
                     self.faults.note_preemption(&self.plan, host, (self.schedule.now(), span), place);
                     continue;

@@ -47,6 +47,8 @@ fn draw_kinds(kinds: &[OpenKind], seed: Seed) -> Vec<OpenKind> {
         // A node that only some others hear is worse than a lost one.
         OpenKind::Sever => 35,
         OpenKind::Preempt => 50,
+        // A later restart can undo it, so a short sweep needs several seeds with it.
+        OpenKind::Forget => 30,
         OpenKind::StallDisk | OpenKind::CrashAtPoint | OpenKind::ClockJump => 25,
         _ => (300 / originals as u64).min(50),
     };

@@ -23,6 +23,7 @@ mod keys;
 mod life;
 mod mounts;
 mod environment;
+mod networks;
 mod service;
 mod scenario;
 pub mod internal;

@@ -8,6 +8,7 @@ use toml::Table;
 
 use crate::keys::{self, Notes};
 use crate::mounts::{self, Mounts, Users};
+use crate::networks;
 use crate::node::{Node, Result};
 use crate::project::Project;
 use crate::service::{self, set};
@@ -19,7 +20,7 @@ const OF_GROUPS: &str =
 const OF_ALL: &str = "system = 'programs'\ndisk.atomic-write = 512";
 /// What happens to every service in production. A scenario that extends the file chooses its own faults.
 const STORM: &str = "seeds = 16\nnemesis.faults = ['partition', 'isolate', 'flap', 'delay', 'loss', 'reset', 'crash', 'rolling-restart', 'pause', 'slow', 'slow-disk', \
-    'graceful-restart', 'replace', 'new-address', 'oom-kill', 'no-descriptors']";
+    'graceful-restart', 'replace', 'new-address', 'oom-kill', 'no-descriptors', 'forget', 'bad-lookups']";
 
 /// A service that runs.
 struct Service<'p> {
@@ -57,10 +58,11 @@ pub(crate) fn text(
         set(&mut group, "nodes", Some(service.replicas));
         add_dependencies(service, &services, project, &mut group, notes)?;
         add_names(service, &services, project, (&mut group, &mut hostnames), notes)?;
+        networks::add(service.node, service.replicas, project, &mut group, notes)?;
         group.extend(parsed(OF_GROUPS));
         groups.insert(name.clone(), group.into());
     }
-    note_networks(&services, project, notes)?;
+    networks::check(project, notes)?;
     let mut scenario = parsed(OF_ALL);
     set(&mut scenario, "name", Some(format!("compose/{}", project.name)));
     set(&mut scenario, "about", Some("The services keep running, stay healthy, and keep their assertions."));
@@ -238,61 +240,21 @@ fn add_names(
     }
     let hostnames =
         if service.replicas == 1 { vec![own.unwrap_or(name).to_owned()] } else { containers.clone() };
-    let mut aliases: BTreeSet<&str> =
-        [name].into_iter().chain(written.filter(|it| *it != "localhost" && !is_of_other(it))).collect();
-    aliases.extend(
-        node.text_of("container_name")?.or(containers.first().map(String::as_str).filter(|it| it.len() < 64)),
+    let usual = containers.first().map(String::as_str).filter(|it| it.len() < 64);
+    set(
+        group,
+        "container-name",
+        node.text_of("container_name")?.or(usual).filter(|it| service.replicas == 1 && !it.is_empty()),
     );
-    for other in services.values() {
-        aliases.extend(
-            other
-                .node
-                .items_of("links")?
-                .iter()
-                .filter_map(|link| link.name().strip_prefix(name)?.strip_prefix(':')),
-        );
-    }
-    let mut addresses = Vec::new();
-    for (_, attachment) in node.entries_of("networks")? {
-        keys::check(attachment, &keys::ATTACHMENT, "networks.", notes)?;
-        aliases.extend(attachment.items_of("aliases")?.iter().map(Node::text).collect::<Result<Vec<_>>>()?);
-        addresses.extend(attachment.get("ipv4_address"));
-    }
-    match addresses[..] {
-        [] => {}
-        [address] if service.replicas == 1 => set(group, "addresses", Some(vec![address.text()?])),
-        [.., last] => {
-            return Err(keys::refusal(
-                last,
-                "several fixed addresses for one service, or one for several replicas",
-            ));
-        }
-    }
+    let mut aliases: BTreeSet<&str> =
+        [name].into_iter().chain(written.filter(|it| *it != "localhost")).collect();
+    let links = node.items_of("links")?.iter().filter_map(|link| link.name().split_once(':'));
+    let links = links
+        .map(|(other, alias)| (alias.to_owned(), group_of(other)))
+        .filter(|(_, other)| services.contains_key(other));
+    set(group, "links", Some(Table::from_iter(links.map(|(alias, other)| (alias, other.into())))));
     aliases.retain(|alias| hostnames.iter().all(|own| own != alias) && *alias != group_of(name));
     set(group, "aliases", Some(Vec::from_iter(aliases)).filter(|all| !all.is_empty()));
     set(group, "hostnames", Some(hostnames));
-    Ok(())
-}
-
-fn note_networks(services: &Services<'_>, project: &Project, notes: &mut Notes) -> Result<()> {
-    let mut attached = Vec::new();
-    for service in services.values() {
-        let mut names = BTreeSet::new();
-        for (name, _) in service.node.entries_of("networks")? {
-            if name.name() != "default" {
-                project.declared("networks", name)?;
-            }
-            names.insert(name.name());
-        }
-        attached.push(if names.is_empty() { ["default"].into() } else { names });
-    }
-    project
-        .root
-        .entries_of("networks")?
-        .iter()
-        .try_for_each(|(_, network)| keys::check(network, &keys::NETWORK, "networks.", notes))?;
-    if attached.iter().any(|one| attached.iter().any(|other| one.is_disjoint(other))) {
-        notes.add("all services are on one network, also those that have none in common".to_owned());
-    }
     Ok(())
 }

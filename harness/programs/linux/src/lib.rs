@@ -13,7 +13,7 @@
 //! | `tasks`, `credentials` | processes, threads, signals and users |
 //! | `descriptors` | open files, pipes, Unix sockets, terminals and epoll |
 //! | `fs`, `paths`, `proc` | the tree of files, how paths lead through it, and `/proc` |
-//! | [`net`] | TCP, UDP, addresses and names |
+//! | [`net`], `network_files` | TCP, UDP, addresses and names, and the files that show them |
 //!
 //! The crate is empty except on Linux on x86-64.
 #![cfg(all(target_os = "linux", target_arch = "x86_64"))]
@@ -36,6 +36,7 @@ mod fs;
 mod paths;
 mod proc;
 pub mod net;
+mod network_files;
 mod clock;
 mod simpler;
 mod requirements;
@@ -59,6 +60,7 @@ pub mod internal {
     pub use crate::fs::{FileDetails, ImageDetails, SpecialFile, is_extended_attribute};
     pub use crate::machine::containers;
     pub use crate::machine::disturbing::{awaits_syncs, connections_with, start_jitter};
+    pub use crate::machine::networking::*;
     pub use crate::machine::scripting::{answer, finish_syncs};
     pub use crate::requests::Unanswered;
     pub use crate::scheduler::endless_turns::EndlessTurns;

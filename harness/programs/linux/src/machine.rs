@@ -4,6 +4,7 @@ pub mod containers;
 mod copies;
 pub(crate) mod disturbing;
 mod inspection;
+pub(crate) mod networking;
 pub(crate) mod scripting;
 
 use std::io;

@@ -3,10 +3,12 @@
 //! [`Network`] has no clock and does no I/O. A step calls [`Network::advance`], passes packets and calls of sockets, and ends with
 //! [`Network::take_packets`].
 
+mod bridge;
 mod connection;
 mod datagrams;
 mod credentials;
 mod first_line;
+mod flows;
 mod frames;
 mod names;
 mod neighbours;
@@ -14,6 +16,7 @@ mod options;
 mod packet;
 mod ports;
 mod segments;
+mod sysctls;
 mod tcp;
 mod wire;
 
@@ -27,10 +30,14 @@ use stormglass_core::behaviours::Behaviours;
 use stormglass_core::random::{CausalId, Draws, Purpose};
 use stormglass_core::time::Time;
 
+#[doc(hidden)]
+pub use bridge::{Bridge, Container, Running};
 pub(crate) use datagrams::{Datagram, Sending};
 pub(crate) use names::RESOLVER;
 pub(crate) use options::{Key, Options, PASS_CREDENTIALS};
 pub use packet::Packet;
+pub(crate) use sysctls::Sysctl;
+pub use sysctls::Sysctls;
 pub(crate) use wire::{Interface, InterfaceAddress};
 
 use crate::clock::Nanos;
@@ -61,6 +68,14 @@ pub struct Neighbourhood {
     pub watches_peers: bool,
     /// Its further addresses.
     pub addresses: Vec<Ipv4Addr>,
+    /// The containers among the hosts, if there are any.
+    pub bridge: Option<Arc<Bridge>>,
+    /// For a container that has started: the address in the place of the first one.
+    pub moved_to: Option<Ipv4Addr>,
+    /// The settings with which its network begins.
+    pub sysctls: Sysctls,
+    /// The options in `/etc/resolv.conf`.
+    pub resolver_options: Vec<String>,
 }
 
 /// A socket of one [`Network`]. It is valid until it is closed.
@@ -80,6 +95,8 @@ pub struct Network {
     resolver: names::Resolver,
     /// The addresses for which no host has answered, and those of connections without a route.
     unreached: BTreeSet<IpAddr>,
+    /// The settings whose files programs have opened for writing, by the numbers of these files.
+    pub(crate) opened_sysctls: BTreeMap<u64, Sysctl>,
 }
 
 #[derive(Clone, Debug)]
@@ -141,6 +158,7 @@ impl Network {
             time_wait: VecDeque::new(),
             resolver: names::Resolver::new(neighbourhood),
             unreached: BTreeSet::new(),
+            opened_sysctls: BTreeMap::new(),
         }
     }
 
@@ -148,6 +166,7 @@ impl Network {
     pub fn advance(&mut self, now: Time, draws: Draws) {
         self.draws = draws;
         self.wire.now = self.wire.now.max(now.as_nanos() as Nanos);
+        self.finish_leaving();
         self.fire_timers();
         for address in self.wire.ask_again() {
             self.unreached.insert(address);
@@ -159,6 +178,9 @@ impl Network {
 
     /// A packet arrives.
     pub fn receive(&mut self, from: Ipv4Addr, packet: Packet) {
+        if !self.wire.admits(from, &packet.body) {
+            return;
+        }
         if let Body::IsAt(address) = packet.body {
             self.resolver.hear(address, &mut self.wire);
         }
@@ -201,7 +223,7 @@ impl Network {
     #[must_use]
     pub fn next_timer(&self) -> Option<Time> {
         let timers = self.sockets.iter().filter_map(|(_, endpoint)| match &endpoint.state {
-            State::Connected(connection) => connection.next_timer(&endpoint.options),
+            State::Connected(connection) => connection.next_timer(&endpoint.options, &self.wire.sysctls),
             _ => None,
         });
         timers
@@ -274,6 +296,19 @@ impl Network {
         &mut self.wire.addresses
     }
 
+    /// The IPv4 address with which `eth0` has begun.
+    pub(crate) const fn own_address(&self) -> Ipv4Addr {
+        self.wire.current
+    }
+
+    pub(crate) const fn sysctls(&self) -> &Sysctls {
+        &self.wire.sysctls
+    }
+
+    pub(crate) const fn sysctls_mut(&mut self) -> &mut Sysctls {
+        &mut self.wire.sysctls
+    }
+
     /// The address from which this host reaches another one.
     pub(crate) fn source_for(&self, to: IpAddr) -> Result<IpAddr, Errno> {
         self.wire.route(unbound(to.is_ipv6()), (to, 0).into()).map(|route| route.from.ip())
@@ -282,11 +317,6 @@ impl Network {
     /// Tells all hosts that this one has an address, as a gratuitous ARP does.
     pub(crate) fn announce(&mut self, address: IpAddr) {
         self.wire.send_frame(Ipv4Addr::BROADCAST, Body::IsAt(address));
-    }
-
-    /// The unknown names that programs have looked up since the last call.
-    pub(crate) fn take_unknown_names(&mut self) -> Vec<String> {
-        std::mem::take(&mut self.resolver.unknown)
     }
 
     /// The addresses that programs have tried in vain to reach since the last call.
@@ -371,7 +401,7 @@ impl Network {
         match body {
             Body::Segment(segment) => self.receive_segment(route.from, route.to, segment),
             Body::Datagram(query) if route.to == RESOLVER => {
-                self.resolver.ask(route.from, query, &mut self.wire);
+                self.resolver.ask(route.from, query, &mut self.wire, &mut self.draws);
             }
             Body::Datagram(bytes) => self.receive_datagram(route, bytes),
             Body::Raw(protocol, bytes) => self.receive_raw(route, protocol, &bytes),

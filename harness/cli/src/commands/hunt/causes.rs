@@ -121,6 +121,7 @@ fn sorts(report: &Report) -> BTreeSet<String> {
     let sort = |kind: &OpenKind| match (kind, kind.family()) {
         (OpenKind::Preempt, _) => "preemption",
         (OpenKind::ShortIo, _) => "short calls",
+        (OpenKind::BadLookups, _) => "bad lookups",
         (OpenKind::Pause | OpenKind::Slow, _) => "a slow node",
         (OpenKind::SlowDisk | OpenKind::StallDisk | OpenKind::ReorderSyncs, _) => "a slow disk",
         (OpenKind::RegionOutage | OpenKind::ZoneOutage, _) | (_, Family::Process) => "a crash",

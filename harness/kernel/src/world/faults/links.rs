@@ -3,7 +3,7 @@
 use fixedbitset::FixedBitSet;
 use stormglass_core::random::Draws;
 use stormglass_plan::fault::{
-    Bandwidth, Clients, Corrupt, Delay, Direction, Duplicate, Flap, Hold, Isolate, Loss, OpenFault,
+    Bandwidth, Clients, Corrupt, Delay, Direction, Duplicate, Flap, Forget, Hold, Isolate, Loss, OpenFault,
     Partition, Reject, Reset, Ring, Sever, SlowLink, StaleClient, Target, WanBrownOut, WanCut,
 };
 use stormglass_plan::plan::OpenPlan;
@@ -18,7 +18,7 @@ pub(super) struct Links<'w> {
     pub(super) targets: &'w Targets,
     /// The index of the fault in the plan.
     pub(super) fault: usize,
-    /// The connections that the fault has reset. Their messages in flight must be removed.
+    /// The links on which the fault resets or forgets connections.
     pub(super) reset: Option<network::Reset>,
 }
 
@@ -83,7 +83,7 @@ impl Links<'_> {
                 (0..self.plan.cluster.nodes().len()).collect()
             }
             OpenFault::Flap(Flap { target, .. }) => self.targets.resolve(target, draws),
-            OpenFault::Reset(Reset { from, to }) => {
+            OpenFault::Reset(Reset { from, to }) | OpenFault::Forget(Forget { from, to, .. }) => {
                 let (from, to) = (self.link_end(from, draws), self.link_end(to, draws));
                 let on = self.senders(&from, &to);
                 self.reset = Some(network::Reset::new(self.fault, from, to));

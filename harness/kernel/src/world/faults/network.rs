@@ -22,8 +22,10 @@ impl dyn Control + '_ {
         let mut links = self.links(index, &targets);
         let (on, reset) = (links.begin(draws), links.reset);
         self.record_begin(index, id, &on);
-        if let Some(reset) = reset {
-            self.reset(reset, id);
+        match (reset, fault) {
+            (Some(links), OpenFault::Forget(fault)) => self.forget(&links, fault),
+            (Some(reset), _) => self.reset(reset, id),
+            (None, _) => {}
         }
         if let OpenFault::Flap(_) = fault.unlimited() {
             self.flap(index, 0);

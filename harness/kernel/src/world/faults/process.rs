@@ -1,10 +1,13 @@
 //! Faults of nodes: crashes, restarts, pauses and slowness.
 
 use stormglass_core::disk::CrashLoss;
+use stormglass_core::internal::network::LookupFault;
 use stormglass_core::random::{CausalId, Draws, Purpose, Ratio};
 use stormglass_core::system::HostEvent;
 use stormglass_core::time::Duration;
-use stormglass_plan::fault::{Crash, CrashAtPoint, CrashInRecovery, OpenFault, RollingRestart, Slow};
+use stormglass_plan::fault::{
+    BadLookups, Crash, CrashAtPoint, CrashInRecovery, OpenFault, RollingRestart, Slow,
+};
 use stormglass_plan::kind::OpenKind;
 
 use crate::hosts::{CrashTrigger, PendingCrash, RecoveryPosition, RepeatedCrash};
@@ -22,7 +25,9 @@ impl dyn Control + '_ {
             OpenFault::Slow(Slow { factor, step, .. }) => {
                 self.parts().hosts.begin_slowdown(host, index, *factor, *step);
             }
-            OpenFault::ShortIo(_) | OpenFault::Preempt(_) => self.tell_host(host, id, fault.kind()),
+            OpenFault::ShortIo(_) | OpenFault::Preempt(_) | OpenFault::BadLookups(_) => {
+                self.tell_host(host, id, fault.kind());
+            }
             // Clients have their own fault.
             _ if !self.is_node(host) => {}
             OpenFault::Crash(Crash { after_effects: None, unsynced, .. }) => {
@@ -82,7 +87,9 @@ impl dyn Control + '_ {
                 self.schedule(now, id, ControlEvent::Wake { host });
             }
             OpenFault::Slow(_) => self.parts().hosts.end_slowdown(host, index),
-            OpenFault::ShortIo(_) | OpenFault::Preempt(_) => self.tell_host(host, id, fault.kind()),
+            OpenFault::ShortIo(_) | OpenFault::Preempt(_) | OpenFault::BadLookups(_) => {
+                self.tell_host(host, id, fault.kind());
+            }
             _ => {
                 self.parts().hosts.cancel_crashes(host, index);
                 self.end_downtime(index, host, id);
@@ -90,7 +97,7 @@ impl dyn Control + '_ {
         }
     }
 
-    /// Tells a node what the latest active fault of this kind does to its calls or threads, or that there is none.
+    /// Tells a node what the latest active fault of this kind does to its calls, threads or lookups, or that there is none.
     pub(in crate::world) fn tell_host(&mut self, host: u32, cause: CausalId, kind: OpenKind) {
         if self.is_node(host) {
             let plan = self.plan();
@@ -100,6 +107,10 @@ impl dyn Control + '_ {
                     HostEvent::ShortIo { short: it.short, interrupted: it.interrupted }
                 }
                 Some(OpenFault::Preempt(it)) => HostEvent::Preempt(Some(it.for_host())),
+                Some(&OpenFault::BadLookups(BadLookups { rate, delay, fails, .. })) => {
+                    HostEvent::Lookups(Some(LookupFault { rate, delay, fails }))
+                }
+                _ if kind == OpenKind::BadLookups => HostEvent::Lookups(None),
                 _ if kind == OpenKind::Preempt => HostEvent::Preempt(None),
                 _ => HostEvent::ShortIo { short: Ratio::ZERO, interrupted: Ratio::ZERO },
             };

@@ -100,7 +100,7 @@ pub(super) fn append(all: &mut Vec<u8>, room: usize, ((level, kind), bytes): &Co
 pub(super) fn describe(call: &mut Call<'_>, socket: Socket, datagram: &Datagram) -> Vec<Control> {
     let (Datagram { route, interface, .. }, is_ipv6) = (datagram, call.os.network.is_ipv6(socket));
     let (to, index, [hops, class]) = (route.to.ip(), (*interface as u32).to_ne_bytes(), route.marks);
-    let own = if to.is_multicast() { call.os.config.address.into() } else { to };
+    let own = if to.is_multicast() { call.os.network.own_address().into() } else { to };
     let number = |value: u8| i32::from(value).to_ne_bytes().to_vec();
     let time =
         |unit| words_of(datagram.arrived + call.os.clock.wall_offset, unit).map(u64::to_ne_bytes).concat();

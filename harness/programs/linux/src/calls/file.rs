@@ -206,6 +206,11 @@ pub(super) fn write_bytes(
     }
     let appends = call.open(id).flags & libc::O_APPEND != 0 || flags & libc::RWF_APPEND != 0;
     let start = if appends { call.os.fs.len(inode) } else { offset.unwrap_or(current) };
+    if crate::network_files::write_sysctl(call.os, inode, start, bytes)? {
+        let end = start + bytes.len() as u64;
+        call.os.files.get_mut(id).object = Object::File { offset: end };
+        return Ok(start..end);
+    }
     let allowed = limits::fitting(call, start, bytes.len() as u64)? as usize;
     let is_observed = call.open(id).is_log || call.open(id).has_assertions;
     let written =

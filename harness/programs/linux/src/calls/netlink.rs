@@ -88,7 +88,7 @@ fn dump(call: &Call<'_>, kind: u16, family: i32) -> Result<Vec<Message>, Errno> 
         // The hosts are neighbours, so no route has a gateway.
         RTM_GETROUTE if family == AF_INET6 || call.os.config.host.behaviours.linux_is_simpler => Vec::new(),
         RTM_GETROUTE => {
-            let own = call.os.config.address;
+            let own = call.os.network.own_address();
             let subnet = (Ipv4Addr::new(own.octets()[0], 0, 0, 0), 8);
             [(Ipv4Addr::UNSPECIFIED, 0), subnet]
                 .map(|(to, prefix)| route(to.into(), prefix, own.into()))
@@ -131,7 +131,7 @@ fn find_link(body: &[u8]) -> Result<Interface, Errno> {
 
 fn find_route(call: &Call<'_>, body: &[u8]) -> Result<Message, Errno> {
     let to = find(body.get(12..).unwrap_or_default(), libc::RTA_DST).and_then(ip_of).ok_or(Errno::EINVAL)?;
-    let from = call.os.network.source_for(to).unwrap_or_else(|_| call.os.config.address.into());
+    let from = call.os.network.source_for(to).unwrap_or_else(|_| call.os.network.own_address().into());
     Ok(route(to, 8 * bytes_of(to).len() as u8, from))
 }
 

@@ -206,10 +206,9 @@ fn open_existing(call: &mut Call<'_>, mut ino: Ino, flags: i32) -> Result<FileId
 }
 
 fn open_regular(call: &mut Call<'_>, ino: Ino, flags: i32, writes: bool) -> Result<FileId, Errno> {
-    let fs = &mut call.os.fs;
-    if writes && fs.top_folder(ino) == PROC {
-        let path = fs.path_text(ino);
-        if path.starts_with("/proc/sys/") && !path.ends_with("/ip_nonlocal_bind") {
+    if writes && call.os.fs.top_folder(ino) == PROC {
+        let path = call.os.fs.path_text(ino);
+        if path.starts_with("/proc/sys/") && !crate::network_files::open_sysctl(call.os, ino, &path) {
             call.os.report.refuse(format!("an effect of writing {path}"));
         }
     }

@@ -176,7 +176,8 @@ fn get(call: &mut Call<'_>, id: FileId, key: (i32, i32)) -> Result<Option<Vec<u8
     let socket = socket_of(call, id)?;
     check_level(call, socket, key.0)?;
     let integers = |values: &[i32]| values.iter().flat_map(|value| value.to_ne_bytes()).collect();
-    let stored = of(call, id).and_then(|options| options.get(key));
+    let sysctls = *call.os.network.sysctls();
+    let stored = of(call, id).and_then(|options| sysctls.option(options, key));
     let (network, unix) = (&mut call.os.network, &mut call.os.files.unix);
     let (family, kind, protocol, listens) = match socket {
         Socket::Inet(socket) => {

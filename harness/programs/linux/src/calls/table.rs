@@ -307,7 +307,7 @@ pub(super) static TABLE: &[Entry] = &[
 ];
 
 // The notes that several calls share.
-const OPEN: &str = "A FIFO in a shared volume does not connect hosts. Writing to `/proc/sys` has no effect, except for `ip_nonlocal_bind`.";
+const OPEN: &str = "A FIFO in a shared volume does not connect hosts. Writing to `/proc/sys` has no effect, except for [some settings of the network](container-networks.md#settings-of-tcp).";
 const NO_PERMISSIONS: &str = "Permissions are not checked.";
 const RECEIVE: &str = "`MSG_OOB` fails, and `MSG_WAITALL` has no effect together with `MSG_PEEK`.";
 const SOCKET_OPTIONS: &str =

@@ -1,6 +1,5 @@
 //! The folders and files that are built into every machine.
 
-use std::fmt::Write;
 use std::path::Path;
 use std::rc::Rc;
 
@@ -13,7 +12,7 @@ use super::{Content, FIRST_IN_MEMORY, FIRST_ON_DISK, FileSystem, Folder, Ino, In
 use crate::clock::Nanos;
 use crate::credentials::{Credentials, Owners};
 use crate::interface::{Config, Failure};
-use crate::{net, proc};
+use crate::{network_files, proc};
 
 pub(crate) const ROOT: Ino = 1;
 pub(crate) const PROC: Ino = 2;
@@ -239,27 +238,11 @@ impl FileSystem {
 
 /// The files in `/etc` that describe the host and its user.
 fn settings(config: &Config) -> [(&'static str, String); 7] {
-    let mut hosts = "127.0.0.1 localhost\n".to_owned();
-    if !config.host.behaviours.lacks_ipv6 {
-        hosts += "::1 localhost ip6-localhost ip6-loopback\n";
-    }
-    // A server that listens on its own name must get the address that others find.
-    if config.hosts.iter().all(|(_, name)| *name != config.name) {
-        let named =
-            config.host.neighbourhood.names.iter().find(|(name, ..)| name.eq_ignore_ascii_case(&config.name));
-        _ = writeln!(hosts, "{} {}", named.map_or(config.address, |&(.., address)| address), config.name);
-    }
-    for (address, name) in &config.hosts {
-        _ = writeln!(hosts, "{address} {name}");
-    }
-    for (address, name) in &config.host.names {
-        _ = writeln!(hosts, "{address} {name}");
-    }
     [
-        ("/etc/hosts", hosts),
+        ("/etc/hosts", network_files::hosts(config)),
         ("/etc/hostname", format!("{}\n", config.name)),
         ("/etc/machine-id", format!("{:032x}\n", config.address.to_bits())),
-        ("/etc/resolv.conf", format!("nameserver {}\noptions ndots:0\n", net::RESOLVER.ip())),
+        ("/etc/resolv.conf", network_files::resolver(config)),
         ("/etc/nsswitch.conf", "passwd: files\ngroup: files\nshadow: files\nhosts: files dns\n".to_owned()),
         ("/etc/passwd", format!("root:x:0:0::/root:/bin/sh\nuser:x:{USER}:{USER}::/data:/bin/sh\n")),
         ("/etc/group", format!("root:x:0:\nuser:x:{USER}:\n")),

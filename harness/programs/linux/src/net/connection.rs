@@ -8,15 +8,15 @@ mod timer;
 use std::collections::{BTreeMap, VecDeque};
 use std::net::SocketAddr;
 
-use super::Socket;
 use super::options::{self, Options};
 use super::packet::{Body, Kind, Segment};
 use super::tcp::TcpState;
 use super::wire::Wire;
+use super::{Socket, Sysctl};
 use crate::clock::Nanos;
 use crate::readiness::Readiness;
 use pacing::Pacing;
-use timer::{RETRIES, Timer};
+use timer::Timer;
 
 const MOST_IN_FLIGHT: u64 = 256 << 10;
 
@@ -300,7 +300,7 @@ impl Connection {
             }
         } else if sender.sent == sender.acknowledged {
             // A peer that answers probes of its window is alive.
-            self.timer.retries = self.timer.retries.min(RETRIES - 1);
+            self.timer.retries = self.timer.retries.min(wire.sysctls.get(Sysctl::Retries).max(1) - 1);
             self.timer.due = self.timer.due.filter(|_| !is_update);
         } else if segment.kind == Kind::Ack && received == sender.acknowledged {
             sender.duplicates += 1;

@@ -3,9 +3,12 @@
 use std::net::{IpAddr, Ipv4Addr, SocketAddr};
 use std::sync::Arc;
 
-use super::Neighbourhood;
+use stormglass_core::internal::network::LookupFault;
+use stormglass_core::random::Draws;
+
 use super::packet::Body;
 use super::wire::Wire;
+use super::{Neighbourhood, Network};
 use crate::clock::{MILLISECOND, Nanos};
 
 pub(crate) const RESOLVER: SocketAddr = SocketAddr::new(IpAddr::V4(Ipv4Addr::new(127, 0, 0, 11)), 53);
@@ -17,17 +20,26 @@ const TIME_TO_LIVE: u32 = 600;
 const HEADER: usize = 12;
 /// So many addresses fit into an answer of 512 bytes, whatever the name.
 const MOST_ANSWERS: usize = 15;
-// The types of records, and the code for a name that does not exist.
+// The types of records, and the codes for a failure of the server and for a name that does not exist.
 const ADDRESS: u16 = 1;
 const POINTER: u16 = 12;
+const SERVER_FAILURE: u16 = 2;
 const NO_SUCH_NAME: u16 = 3;
+
+/// The data of the records of an answer, or the code of its error.
+type Records = Result<Vec<Vec<u8>>, u16>;
 
 #[derive(Clone, Debug)]
 pub(super) struct Resolver {
     names: Arc<[(String, Ipv4Addr, Ipv4Addr)]>,
     asks_hosts: bool,
     open: Vec<Lookup>,
-    pub(super) unknown: Vec<String>,
+    unknown: Vec<String>,
+    fault: Option<LookupFault>,
+    /// The answers that the fault holds back, each with its time and its receiver.
+    late: Vec<(Nanos, SocketAddr, Body)>,
+    disturbed: u64,
+    pub(super) has_missed: bool,
 }
 
 #[derive(Clone, Debug)]
@@ -36,58 +48,135 @@ struct Lookup {
     /// The query up to the end of its question.
     query: Vec<u8>,
     kind: u16,
-    /// The hosts with the name, each with its address, and with whether it has answered.
-    hosts: Vec<(Ipv4Addr, Ipv4Addr, bool)>,
+    hosts: Vec<Candidate>,
     deadline: Nanos,
+    /// A fault holds its answer back until then.
+    held_until: Nanos,
+}
+
+/// A host with the name of a lookup.
+#[derive(Clone, Debug)]
+struct Candidate {
+    host: Ipv4Addr,
+    /// The address in the answer.
+    address: Ipv4Addr,
+    /// The address for which the resolver has asked the host, until that has answered.
+    awaited: Option<Ipv4Addr>,
+}
+
+impl Network {
+    pub(crate) const fn set_lookup_fault(&mut self, fault: Option<LookupFault>) {
+        self.resolver.fault = fault;
+    }
+
+    pub(crate) fn take_disturbed_lookups(&mut self) -> u64 {
+        std::mem::take(&mut self.resolver.disturbed)
+    }
+
+    pub(crate) const fn has_missed_name(&self) -> bool {
+        self.resolver.has_missed
+    }
+
+    /// The unknown names that programs have looked up since the last call.
+    pub(crate) fn take_unknown_names(&mut self) -> Vec<String> {
+        std::mem::take(&mut self.resolver.unknown)
+    }
 }
 
 impl Resolver {
     pub(super) fn new(neighbourhood: &Neighbourhood) -> Resolver {
         let (names, asks_hosts) = (neighbourhood.names.clone(), neighbourhood.asks_hosts);
-        Resolver { names, asks_hosts, open: Vec::new(), unknown: Vec::new() }
+        let (open, unknown, late) = Default::default();
+        Resolver { names, asks_hosts, open, unknown, fault: None, late, disturbed: 0, has_missed: false }
     }
 
-    pub(super) fn ask(&mut self, asker: SocketAddr, mut query: Vec<u8>, wire: &mut Wire) {
+    pub(super) fn ask(&mut self, asker: SocketAddr, mut query: Vec<u8>, wire: &mut Wire, draws: &mut Draws) {
         let Some((name, kind, end)) = question(&query) else { return };
         query.truncate(end);
-        if let Some(reversed) = name.strip_suffix(".in-addr.arpa").and_then(|it| it.parse::<Ipv4Addr>().ok())
+        let fault = self.fault.filter(|fault| draws.chance(fault.rate));
+        self.has_missed |= fault.is_some();
+        self.disturbed += u64::from(fault.is_some());
+        let held_until = wire.now + fault.map_or(0, |fault| fault.delay.as_nanos() as Nanos);
+        if fault.is_some_and(|fault| fault.fails) {
+            self.late.push((held_until, asker, answer(query, kind, Err(SERVER_FAILURE))));
+        } else if let Some(ip) = name.strip_suffix(".in-addr.arpa").and_then(|it| it.parse::<Ipv4Addr>().ok())
         {
-            let known = self.names.iter().find(|(.., ip)| ip.to_bits().swap_bytes() == reversed.to_bits());
-            let records =
-                known.map(|(name, ..)| (kind == POINTER).then(|| encode(name)).into_iter().collect());
-            return wire.send(RESOLVER, asker, answer(query, kind, records));
+            let known =
+                self.name_of(Ipv4Addr::from_bits(ip.to_bits().swap_bytes()), wire).ok_or(NO_SUCH_NAME);
+            let records = known.map(|name| (kind == POINTER).then(|| encode(&name)).into_iter().collect());
+            self.late.push((held_until, asker, answer(query, kind, records)));
+        } else {
+            let mut hosts = self.find(name, wire);
+            for Candidate { host, awaited, .. } in &mut hosts {
+                awaited.take_if(|_| !self.asks_hosts || *host == wire.address);
+                awaited.iter().for_each(|&ip| wire.send_frame(*host, Body::WhoHas(ip.into())));
+            }
+            if wire.port.bridge.is_some() {
+                draws.shuffle(&mut hosts);
+            }
+            self.open.push(Lookup { asker, query, kind, hosts, deadline: wire.now + PATIENCE, held_until });
         }
-        let is_sure = |host| !self.asks_hosts || host == wire.address;
-        let named = self.names.iter().filter(|(known, ..)| *known == name);
-        let hosts: Vec<_> = named.map(|&(_, host, ip)| (host, ip, is_sure(host))).collect();
+        self.answer_due(wire);
+    }
+
+    /// The hosts with a name. A container finds other containers only on its networks, and only while they run.
+    fn find(&mut self, name: String, wire: &Wire) -> Vec<Candidate> {
+        if let Some((bridge, own)) = wire.port.bridge.as_ref().zip(wire.port.container(wire.address))
+            && !bridge.find(own, &name, &|_| true).is_empty()
+        {
+            let running = bridge.find(own, &name, &|host| wire.address_of(host).is_some());
+            self.has_missed |= running.is_empty();
+            let candidate = |host| {
+                wire.address_of(host).map(|address| Candidate { host, address, awaited: Some(address) })
+            };
+            return running.into_iter().filter_map(candidate).collect();
+        }
+        let named = self.visible(wire).filter(|(known, ..)| *known == name);
+        let hosts =
+            Vec::from_iter(named.map(|&(_, host, address)| Candidate { host, address, awaited: Some(host) }));
         if hosts.is_empty() && !name.ends_with(".arpa") {
             self.unknown.push(name);
         }
-        for &(host, ..) in hosts.iter().filter(|it| !it.2) {
-            wire.send_frame(host, Body::WhoHas(host.into()));
-        }
-        self.open.push(Lookup { asker, query, kind, hosts, deadline: wire.now + PATIENCE });
-        self.answer_due(wire);
+        hosts
+    }
+
+    fn name_of(&self, ip: Ipv4Addr, wire: &Wire) -> Option<String> {
+        wire.name_of(ip).or_else(|| Some(self.visible(wire).find(|it| it.2 == ip)?.0.clone()))
+    }
+
+    /// The names that no network of containers decides.
+    fn visible(&self, wire: &Wire) -> impl Iterator<Item = &(String, Ipv4Addr, Ipv4Addr)> {
+        let is_container = |host| wire.port.container(host).is_some();
+        self.names.iter().filter(move |it| !(is_container(wire.address) && is_container(it.1)))
     }
 
     /// The host with this address has answered.
     pub(super) fn hear(&mut self, ip: IpAddr, wire: &mut Wire) {
-        self.open.iter_mut().flat_map(|lookup| &mut lookup.hosts).for_each(|it| it.2 |= it.0 == ip);
+        for candidate in self.open.iter_mut().flat_map(|lookup| &mut lookup.hosts) {
+            candidate.awaited.take_if(|awaited| *awaited == ip);
+        }
         self.answer_due(wire);
     }
 
     pub(super) fn answer_due(&mut self, wire: &mut Wire) {
+        if self.open.is_empty() && self.late.is_empty() {
+            return;
+        }
         let now = wire.now;
-        let is_due = |lookup: &mut Lookup| lookup.deadline <= now || lookup.hosts.iter().all(|it| it.2);
-        for Lookup { asker, query, kind, mut hosts, .. } in self.open.extract_if(.., is_due) {
-            hosts.retain(|it| it.2);
-            let addresses = hosts.iter().filter(|_| kind == ADDRESS).map(|it| it.1.octets().to_vec());
-            wire.send(RESOLVER, asker, answer(query, kind, (!hosts.is_empty()).then(|| addresses.collect())));
+        let is_due = |it: &mut Lookup| it.deadline <= now || it.hosts.iter().all(|it| it.awaited.is_none());
+        for Lookup { asker, query, kind, mut hosts, held_until, .. } in self.open.extract_if(.., is_due) {
+            hosts.retain(|it| it.awaited.is_none());
+            let addresses = hosts.iter().filter(|_| kind == ADDRESS).map(|it| it.address.octets().to_vec());
+            let records = if hosts.is_empty() { Err(NO_SUCH_NAME) } else { Ok(addresses.collect()) };
+            self.late.push((held_until, asker, answer(query, kind, records)));
+        }
+        for (_, asker, answer) in self.late.extract_if(.., |(due, ..)| *due <= now) {
+            wire.send(RESOLVER, asker, answer);
         }
     }
 
     pub(super) fn next_timer(&self) -> Option<Nanos> {
-        self.open.first().map(|lookup| lookup.deadline)
+        self.late.iter().map(|it| it.0).chain(self.open.first().map(|lookup| lookup.deadline)).min()
     }
 }
 
@@ -109,13 +198,12 @@ fn encode(name: &str) -> Vec<u8> {
         .collect()
 }
 
-/// The answer with the data of these records; `None` if the name does not exist.
-fn answer(mut message: Vec<u8>, kind: u16, records: Option<Vec<Vec<u8>>>) -> Body {
+fn answer(mut message: Vec<u8>, kind: u16, records: Records) -> Body {
     /// It is an answer with authority, and recursion is available.
     const FLAGS: u16 = 0x8480;
     /// Points to the name of the question.
     const SAME_NAME: u16 = 0xc000 | HEADER as u16;
-    let flags = FLAGS | u16::from(message[2] & 1) << 8 | if records.is_none() { NO_SUCH_NAME } else { 0 };
+    let flags = FLAGS | u16::from(message[2] & 1) << 8 | records.as_ref().err().copied().unwrap_or(0);
     let mut records = records.unwrap_or_default();
     records.truncate(MOST_ANSWERS);
     message[2..HEADER]

@@ -112,12 +112,21 @@ impl Options {
     /// `None` if the option is unknown.
     #[inline]
     pub(crate) fn get(&self, key: Key) -> Option<i64> {
+        match self.own(key) {
+            None => default(key),
+            own => own,
+        }
+    }
+
+    /// `None` unless the program has set it.
+    #[inline]
+    pub(super) fn own(&self, key: Key) -> Option<i64> {
         for &(known, value) in &self.0 {
             if known == key {
                 return Some(value);
             }
         }
-        default(key)
+        None
     }
 
     pub(crate) fn set(&mut self, key: Key, value: i64) {

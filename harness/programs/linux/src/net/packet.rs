@@ -88,6 +88,20 @@ impl Packet {
         [self.from, self.to]
     }
 
+    /// The number of its TCP connection, which is the same in both directions.
+    #[doc(hidden)]
+    #[must_use]
+    pub const fn flow(&self) -> Option<u64> {
+        if let Body::Segment(segment) = &self.body { Some(segment.sender ^ segment.receiver) } else { None }
+    }
+
+    /// The IPv4 address of its sender, unless that is the first one of its host.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn source(&self) -> Option<std::net::Ipv4Addr> {
+        if let IpAddr::V4(ip) = self.header.as_ref()?.from { Some(ip) } else { None }
+    }
+
     /// What a firewall answers if it refuses the packet: a reset, or "port unreachable". Only TCP and UDP get an answer, and multicast does not.
     #[must_use]
     pub fn refusal(&self) -> Option<Packet> {

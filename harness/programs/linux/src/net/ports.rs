@@ -5,9 +5,6 @@ use std::net::SocketAddr;
 use super::options::{self, Options};
 use super::{Errno, Network, Socket, State, unbound};
 
-/// The ports that Linux chooses for sockets that name none.
-const EPHEMERAL: std::ops::RangeInclusive<u16> = 32_768..=60_999;
-
 impl Network {
     /// Gives a socket an address. For the port 0 it gets a free one. With `is_free`, the host need not have the address.
     pub(crate) fn bind(
@@ -58,8 +55,9 @@ impl Network {
     }
 
     fn free_port(&mut self) -> Result<u16, Errno> {
-        let first = self.draws.between((*EPHEMERAL.start()).into(), (*EPHEMERAL.end()).into()) as u16;
-        let mut ports = (first..=*EPHEMERAL.end()).chain(*EPHEMERAL.start()..first);
+        let (lowest, highest) = self.wire.sysctls.ports().into_inner();
+        let first = self.draws.between(lowest.into(), highest.into()) as u16;
+        let mut ports = (first..=highest).chain(lowest..first);
         let is_free = |port: &u16| self.sockets.iter().all(|(_, other)| other.local.port() != *port);
         // A host with very many connections that have just ended uses their ports again.
         let is_unused =

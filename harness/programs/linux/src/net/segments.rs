@@ -158,7 +158,9 @@ impl Network {
         {
             self.time_wait.pop_front();
         }
-        let due = self.connections_where(&|it, options| it.next_timer(options).is_some_and(|due| due <= now));
+        let sysctls = &self.wire.sysctls;
+        let due = self
+            .connections_where(&|it, options| it.next_timer(options, sysctls).is_some_and(|due| due <= now));
         for socket in due {
             let endpoint = &mut self.sockets[socket.0];
             if let State::Connected(connection) = &mut endpoint.state

@@ -6,11 +6,8 @@ use std::net::{Ipv4Addr, SocketAddr, SocketAddrV4};
 use super::connection::{Connection, Phase};
 use super::options::{self, Options};
 use super::packet::Kind;
-use super::{Endpoint, Errno, Network, Socket, State};
+use super::{Endpoint, Errno, Network, Socket, State, Sysctl};
 use crate::clock::{MICROSECOND, Nanos};
-
-/// The longest queue of a listener (`somaxconn`).
-const LONGEST_QUEUE: usize = 4096;
 
 /// A connection that this host has ended first. It still acknowledges the peer's end, and keeps its port from careless programs.
 #[derive(Clone, Debug)]
@@ -111,12 +108,7 @@ impl Network {
     }
 
     pub(crate) fn connections_with(&self, peers: &[Ipv4Addr]) -> Vec<Socket> {
-        let is_meant = |ip| {
-            self.wire
-                .host_with(ip)
-                .or_else(|| self.wire.neighbours.host_of(ip))
-                .is_some_and(|it| peers.contains(&it))
-        };
+        let is_meant = |ip| self.wire.host_of(ip).is_some_and(|it| peers.contains(&it));
         self.connections_where(&|connection, _| is_meant(connection.remote.ip()))
     }
 
@@ -254,7 +246,7 @@ impl Network {
     }
 
     pub(crate) fn listen(&mut self, socket: Socket, wanted: usize) -> Result<(), Errno> {
-        let wanted = wanted.min(LONGEST_QUEUE);
+        let wanted = wanted.min(self.wire.sysctls.get(Sysctl::LongestQueue) as usize);
         match &mut self.sockets[socket.0].state {
             State::Datagrams(_) => return Err(Errno::EOPNOTSUPP),
             State::Connected(_) => return Err(Errno::EINVAL),

@@ -1,6 +1,6 @@
 //! The addresses of a host, and the way of its packets to itself and to other hosts.
 //!
-//! All hosts share one link. The first address of a host also serves as its hardware address.
+//! All hosts share one link. The first address of a host also serves as its hardware address, and a container can have another one in its place.
 
 use std::collections::VecDeque;
 use std::net::{IpAddr, Ipv4Addr, Ipv6Addr, SocketAddr};
@@ -8,9 +8,10 @@ use std::sync::Arc;
 
 use stormglass_core::behaviours::Behaviours;
 
+use super::bridge::Port;
 use super::neighbours::Neighbours;
 use super::packet::{Body, Header, Packet};
-use super::{Errno, Neighbourhood, ipv6_of};
+use super::{Errno, Neighbourhood, Sysctls, ipv6_of};
 use crate::clock::Nanos;
 
 /// The usual time to live and type of service.
@@ -44,6 +45,11 @@ pub(crate) struct Route {
 #[derive(Clone, Debug)]
 pub(super) struct Wire {
     pub(super) address: Ipv4Addr,
+    /// The address of `eth0`. It differs from the first one after a container has moved.
+    pub(super) current: Ipv4Addr,
+    further: Vec<Ipv4Addr>,
+    pub(super) port: Port,
+    pub(super) sysctls: Sysctls,
     pub(super) addresses: Vec<InterfaceAddress>,
     pub(super) behaviours: Behaviours,
     pub(super) now: Nanos,
@@ -119,28 +125,38 @@ impl InterfaceAddress {
 
 impl Wire {
     pub(super) fn new(address: Ipv4Addr, neighbourhood: &Neighbourhood, behaviours: Behaviours) -> Wire {
-        let mut addresses = vec![
+        let bridge = neighbourhood.bridge.clone().filter(|_| !behaviours.containers_are_services);
+        let mut wire = Wire {
+            address,
+            current: address,
+            further: neighbourhood.addresses.clone(),
+            port: Port::new(address, bridge),
+            sysctls: neighbourhood.sysctls,
+            addresses: Vec::new(),
+            behaviours,
+            now: 0,
+            outgoing: Vec::new(),
+            local: VecDeque::new(),
+            neighbours: Neighbours::default(),
+            watches_peers: neighbourhood.watches_peers,
+            hosts: neighbourhood.hosts.clone(),
+        };
+        wire.renew(address, neighbourhood.sysctls);
+        wire
+    }
+
+    /// Creates the interfaces, with this address for `eth0`.
+    pub(super) fn renew(&mut self, address: Ipv4Addr, sysctls: Sysctls) {
+        (self.current, self.sysctls, self.neighbours) = (address, sysctls, Neighbours::default());
+        self.addresses = vec![
             InterfaceAddress::new(Interface::Loopback, Ipv4Addr::LOCALHOST, 8),
             InterfaceAddress::new(Interface::Ethernet, address, 8),
         ];
-        addresses.extend(
-            neighbourhood.addresses.iter().map(|&ip| InterfaceAddress::new(Interface::Ethernet, ip, 24)),
-        );
-        if !behaviours.lacks_ipv6 {
-            addresses.push(InterfaceAddress::new(Interface::Loopback, Ipv6Addr::LOCALHOST, 128));
-            addresses.push(InterfaceAddress::new(Interface::Ethernet, ipv6_of(address), 64));
-        }
-        let (outgoing, local, neighbours) = Default::default();
-        Wire {
-            address,
-            addresses,
-            behaviours,
-            now: 0,
-            outgoing,
-            local,
-            neighbours,
-            watches_peers: neighbourhood.watches_peers,
-            hosts: neighbourhood.hosts.clone(),
+        self.addresses
+            .extend(self.further.iter().map(|&ip| InterfaceAddress::new(Interface::Ethernet, ip, 24)));
+        if !self.behaviours.lacks_ipv6 {
+            self.addresses.push(InterfaceAddress::new(Interface::Loopback, Ipv6Addr::LOCALHOST, 128));
+            self.addresses.push(InterfaceAddress::new(Interface::Ethernet, ipv6_of(self.address), 64));
         }
     }
 
@@ -166,17 +182,28 @@ impl Wire {
         (self.hosts.is_empty() || self.hosts.binary_search(&host).is_ok()).then_some(host)
     }
 
+    /// The host that has this address, as far as this one knows.
+    pub(super) fn host_of(&self, ip: IpAddr) -> Option<Ipv4Addr> {
+        self.host_with(ip).or_else(|| self.neighbours.host_of(ip))
+    }
+
     pub(super) fn send(&mut self, from: SocketAddr, to: SocketAddr, body: Body) {
         self.send_on(Route { from, to, marks: MARKS }, body);
     }
 
     /// Sends to one host. What is for many goes to all other hosts.
     pub(super) fn send_on(&mut self, route: Route, body: Body) {
-        let (from, to) = (route.from.ip(), route.to.ip());
+        let (mut from, to) = (route.from.ip(), route.to.ip());
         if self.is_local(to) {
             return self.local.push_back((route, body));
         }
         let host = self.host_with(to).or_else(|| self.is_for_many(to).then_some(Ipv4Addr::BROADCAST));
+        if self.current != self.address
+            && from == self.current
+            && host.is_some_and(|it| self.is_published_to(it))
+        {
+            from = self.address.into();
+        }
         let is_plain = from == self.address
             && route.marks == MARKS
             && host.is_some_and(|it| it == to && !it.is_broadcast());
@@ -195,11 +222,16 @@ impl Wire {
 
     /// A packet arrives from a host. `None` unless sockets may want it.
     pub(super) fn receive(&mut self, host: Ipv4Addr, packet: Packet) -> Option<(Route, Body)> {
-        self.neighbours.hear(host, self.now);
+        if !self.is_vacant(host) {
+            self.neighbours.hear(host, self.now);
+        }
         let plain = Header { from: host.into(), to: self.address.into(), marks: MARKS };
         let Header { from, to, marks } = packet.header.map_or(plain, |header| *header);
+        let inner =
+            |ip| if ip == self.address && self.is_published_to(host) { self.current.into() } else { ip };
+        let to = inner(to);
         match packet.body {
-            Body::WhoHas(ip) if self.is_local(ip) => self.send_frame(host, Body::IsAt(ip)),
+            Body::WhoHas(ip) if self.is_local(inner(ip)) => self.send_frame(host, Body::IsAt(ip)),
             Body::IsAt(ip) => self.learn(ip, host),
             body if self.is_local(to) || self.is_for_many(to) => {
                 if from != host && self.host_with(from).is_none() {
@@ -218,7 +250,7 @@ impl Wire {
     /// Both ends of the way from a socket with the address `local`, which has the same version as `to`.
     pub(super) fn route(&self, local: SocketAddr, to: SocketAddr) -> Result<Route, Errno> {
         let (loopback, first) = match to.ip() {
-            IpAddr::V4(_) => (IpAddr::from(Ipv4Addr::LOCALHOST), IpAddr::from(self.address)),
+            IpAddr::V4(_) => (IpAddr::from(Ipv4Addr::LOCALHOST), IpAddr::from(self.current)),
             IpAddr::V6(_) => (Ipv6Addr::LOCALHOST.into(), ipv6_of(self.address).into()),
         };
         let target = if to.ip().is_unspecified() { loopback } else { to.ip() };

@@ -7,7 +7,7 @@ use stormglass_tracer::arch;
 
 use crate::clock::{Base, MILLISECOND, SECOND};
 use crate::interface::Config;
-use crate::net::Interface;
+use crate::net::{Interface, Sysctl};
 use crate::os::Os;
 
 /// The version of Linux that programs see.
@@ -51,28 +51,18 @@ const CONSTANT: &str = "\
 /proc/sys/net/core/optmem_max 20480
 /proc/sys/net/core/rmem_default 1048576
 /proc/sys/net/core/rmem_max 4194304
-/proc/sys/net/core/somaxconn 4096
 /proc/sys/net/core/wmem_default 1048576
 /proc/sys/net/core/wmem_max 4194304
 /proc/sys/net/ipv4/conf/all/promote_secondaries 1
 /proc/sys/net/ipv4/ip_forward 0
-/proc/sys/net/ipv4/ip_local_port_range 32768\t60999
-/proc/sys/net/ipv4/ip_nonlocal_bind 0
 /proc/sys/net/ipv4/ip_unprivileged_port_start 0
 /proc/sys/net/ipv4/tcp_congestion_control reno
 /proc/sys/net/ipv4/tcp_fastopen 0
-/proc/sys/net/ipv4/tcp_fin_timeout 60
-/proc/sys/net/ipv4/tcp_keepalive_intvl 75
-/proc/sys/net/ipv4/tcp_keepalive_probes 9
-/proc/sys/net/ipv4/tcp_keepalive_time 7200
 /proc/sys/net/ipv4/tcp_max_syn_backlog 4096
-/proc/sys/net/ipv4/tcp_retries2 15
 /proc/sys/net/ipv4/tcp_rmem 4096\t1048576\t4194304
-/proc/sys/net/ipv4/tcp_syn_retries 6
 /proc/sys/net/ipv4/tcp_wmem 4096\t1048576\t4194304
 /proc/sys/net/ipv6/bindv6only 0
 /proc/sys/net/ipv6/conf/all/disable_ipv6 0
-/proc/sys/net/ipv6/ip_nonlocal_bind 0
 /proc/sys/vm/max_map_count 1048576
 /proc/sys/vm/mmap_min_addr 65536
 /proc/sys/vm/nr_hugepages 0
@@ -148,10 +138,9 @@ pub(crate) fn missing(path: &str) -> Option<String> {
 pub(crate) fn fixed_files(config: &Config) -> Vec<(String, String)> {
     let constant = CONSTANT.lines().filter_map(|line| line.split_once(' '));
     let lacks = |path: &str| config.host.behaviours.lacks_ipv6 && path.contains("/ipv6/");
-    let mut files: Vec<_> = constant
-        .filter(|it| !lacks(it.0))
-        .map(|(path, line)| (path.to_owned(), format!("{line}\n")))
-        .collect();
+    let settings = Sysctl::all().map(|it| (it.path(), config.host.neighbourhood.sysctls.text(it)));
+    let all = constant.map(|(path, line)| (path.to_owned(), format!("{line}\n"))).chain(settings);
+    let mut files = Vec::from_iter(all.filter(|it| !lacks(&it.0)));
     let mut add =
         |path: &str, line: &dyn std::fmt::Display| files.push((path.to_owned(), format!("{line}\n")));
     let cores = if config.cores == 1 { "0".to_owned() } else { format!("0-{}", config.cores - 1) };

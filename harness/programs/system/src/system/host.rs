@@ -5,6 +5,7 @@ mod boot;
 pub(crate) mod cluster_state;
 pub(crate) mod command_starts;
 pub(crate) mod context;
+pub(crate) mod directory;
 pub(crate) mod driver;
 pub(crate) mod errors;
 pub(crate) mod event;

@@ -13,6 +13,7 @@ mod messages;
 mod operator;
 mod platform;
 pub(crate) mod port;
+mod presence;
 mod process_events;
 mod restarts;
 mod schedule;
@@ -328,6 +329,9 @@ impl<S: HostSystem> Node<S> for ProgramNode {
         if event == HostEvent::Killed {
             self.end("a fault has killed it", cx);
             self.service.stage = Stage::Killed;
+        }
+        if let HostEvent::Lookups(fault) = event {
+            self.host.lookup_fault = fault;
         }
         let aborts_syncs = cx.behaviours().kill_aborts_syncs;
         self.step(cx, |input| match event {

@@ -11,6 +11,7 @@ pub(crate) mod http;
 pub(crate) mod launch;
 pub(crate) mod layout;
 pub(crate) mod maelstrom;
+mod network;
 pub(crate) mod promises;
 mod roles;
 pub(crate) mod script;

@@ -95,5 +95,8 @@ pub(super) fn with_end(plan: &OpenPlan, end: Time) -> OpenPlan {
 pub(super) fn stops_nodes(fault: &OpenFault) -> bool {
     matches!(fault, OpenFault::RegionOutage(_) | OpenFault::ZoneOutage(_))
         || (fault.kind().family() == Family::Process
-            && !matches!(fault, OpenFault::Slow(_) | OpenFault::ShortIo(_) | OpenFault::Preempt(_)))
+            && !matches!(
+                fault,
+                OpenFault::Slow(_) | OpenFault::ShortIo(_) | OpenFault::Preempt(_) | OpenFault::BadLookups(_)
+            ))
 }

@@ -2,18 +2,18 @@
 
 use super::{Connection, Phase};
 use crate::clock::{MILLISECOND, Nanos, SECOND};
-use crate::net::Errno;
 use crate::net::options::{self, Options};
 use crate::net::packet::Kind;
 use crate::net::wire::Wire;
+use crate::net::{Errno, Sysctl, Sysctls};
 
 const FIRST_TIMEOUT: Nanos = SECOND;
 const SHORTEST_TIMEOUT: Nanos = 200 * MILLISECOND;
 const LONGEST_TIMEOUT: Nanos = 120 * SECOND;
-/// How often data is sent again before the connection fails (`tcp_retries2`).
-pub(super) const RETRIES: i64 = 15;
-/// How long a closed socket waits for the peer to close (`tcp_fin_timeout`).
-const FIN_TIMEOUT: Nanos = 60 * SECOND;
+/// Timeouts double this often before they reach the longest one.
+const DOUBLINGS: i64 = 9;
+/// A setting of 0 sends probes as fast as the timers of Linux tick.
+const TICK: Nanos = 4 * MILLISECOND;
 const WATCH_INTERVAL: Nanos = 2 * SECOND;
 
 #[derive(Clone, Debug, Default)]
@@ -56,19 +56,21 @@ impl Timer {
 }
 
 impl Connection {
-    pub(in crate::net) fn next_timer(&self, options: &Options) -> Option<Nanos> {
-        match (self.timeout(options), self.pacing.delayed.filter(|_| self.is_open())) {
+    pub(in crate::net) fn next_timer(&self, options: &Options, sysctls: &Sysctls) -> Option<Nanos> {
+        match (self.timeout(options, sysctls), self.pacing.delayed.filter(|_| self.is_open())) {
             (timeout, None) => timeout,
             (timeout, Some((due, _))) => Some(timeout.map_or(due, |timeout| timeout.min(due))),
         }
     }
 
-    fn timeout(&self, options: &Options) -> Option<Nanos> {
+    fn timeout(&self, options: &Options, sysctls: &Sysctls) -> Option<Nanos> {
         match (self.phase, self.timer.due, self.closed_at) {
             (Phase::Closed, ..) => None,
             (_, Some(due), _) => Some(self.user_deadline(options).map_or(due, |deadline| deadline.min(due))),
-            (_, None, Some(closed_at)) => Some(closed_at + FIN_TIMEOUT),
-            (_, None, None) => self.next_watch().into_iter().chain(self.next_keep_alive(options)).min(),
+            (_, None, Some(closed_at)) => Some(closed_at + sysctls.get(Sysctl::FinTimeout) * SECOND),
+            (_, None, None) => {
+                self.next_watch().into_iter().chain(self.next_keep_alive(options, sysctls)).min()
+            }
         }
     }
 
@@ -76,11 +78,30 @@ impl Connection {
         Some(self.timer.watched?.max(self.timer.last_heard) + WATCH_INTERVAL)
     }
 
-    fn next_keep_alive(&self, options: &Options) -> Option<Nanos> {
+    fn next_keep_alive(&self, options: &Options, sysctls: &Sysctls) -> Option<Nanos> {
         options.is_on(options::KEEP_ALIVE).then(|| {
-            let probing = self.timer.keep_alive_probes * options.value(options::KEEP_INTERVAL);
-            self.timer.last_heard + (options.value(options::KEEP_IDLE) + probing) * SECOND
+            let span = |key| (sysctls.value(options, key) * SECOND).max(TICK);
+            let probing = self.timer.keep_alive_probes * span(options::KEEP_INTERVAL);
+            self.timer.last_heard + span(options::KEEP_IDLE) + probing
         })
+    }
+
+    /// When it has last heard of its peer, unless it waits for an acknowledgement.
+    pub(in crate::net) fn idle_since(&self) -> Option<Nanos> {
+        self.timer.due.is_none().then_some(self.timer.last_heard)
+    }
+
+    /// Since when it has sent bytes again and again, if it does.
+    pub(in crate::net) fn stalled_since(&self) -> Option<Nanos> {
+        let is_stalled = self.sender.sent > self.sender.acknowledged && self.timer.retries > 0;
+        is_stalled.then_some(self.timer.waits_since)
+    }
+
+    /// After how much silence it probes its peer, if it ever does.
+    pub(in crate::net) fn probes_after(&self, options: &Options, sysctls: &Sysctls) -> Option<Nanos> {
+        let own =
+            options.is_on(options::KEEP_ALIVE).then(|| sysctls.value(options, options::KEEP_IDLE) * SECOND);
+        self.timer.watched.map(|_| WATCH_INTERVAL).or(own)
     }
 
     fn user_deadline(&self, options: &Options) -> Option<Nanos> {
@@ -93,6 +114,10 @@ impl Connection {
         if self.pacing.delayed.is_some_and(|(due, _)| due <= wire.now) && self.pacing.stop_delaying() {
             self.send(Kind::Ack, 0, Vec::new(), wire);
             return Ok(());
+        }
+        // A peer that has returned with another address cannot answer the probes with a reset.
+        if self.timer.watched.is_some() && self.is_open() && wire.has_left(self.remote.ip()) {
+            return Err(Errno::ECONNRESET);
         }
         if self.timer.due.is_none() {
             return self.keep_alive(options, wire);
@@ -109,10 +134,7 @@ impl Connection {
         if self.phase == Phase::Connecting && self.timer.retries > 0 && self.is_unreachable(wire) {
             return Err(Errno::EHOSTUNREACH);
         }
-        let most = if self.is_open() { RETRIES } else { options.value(options::SYN_COUNT) };
-        if self.timer.retries >= most
-            || self.user_deadline(options).is_some_and(|deadline| deadline <= wire.now)
-        {
+        if self.gives_up(options, wire) {
             return Err(Errno::ETIMEDOUT);
         }
         self.timer.retries += 1;
@@ -122,11 +144,36 @@ impl Connection {
         Ok(())
     }
 
+    fn gives_up(&self, options: &Options, wire: &Wire) -> bool {
+        let (retries, is_counted) = (self.timer.retries, wire.behaviours.tcp_ignores_sysctls);
+        let most = match self.phase {
+            Phase::Connecting => wire.sysctls.value(options, options::SYN_COUNT),
+            Phase::Accepting(_) => options.value(options::SYN_COUNT),
+            _ => wire.sysctls.get(Sysctl::Retries),
+        };
+        match self.user_deadline(options) {
+            Some(deadline) if deadline <= wire.now => true,
+            _ if is_counted || !self.is_open() || self.sender.sent == self.sender.acknowledged => {
+                retries >= most
+            }
+            // The timeout of the program takes the place of the setting, also if it is longer.
+            Some(_) => false,
+            // Linux waits as long as this many retries would take on the fastest link.
+            None => {
+                let doubling = ((2 << most.min(DOUBLINGS)) - 1) * SHORTEST_TIMEOUT;
+                let longest = doubling + (most - DOUBLINGS).max(0) * LONGEST_TIMEOUT;
+                retries > 0 && wire.now - self.timer.waits_since >= longest
+            }
+        }
+    }
+
     /// A router or a cloud answers ARP for a host that is down, and a switch does not. The id decides which of them is on the way.
+    /// A bridge of containers is a switch, and the firewall between two such bridges never answers.
     fn is_unreachable(&self, wire: &Wire) -> bool {
         let host = wire.host_with(self.remote.ip()).filter(|_| !wire.is_local(self.remote.ip()));
-        let asks = !wire.behaviours.neighbours_always_answer && self.id & 2 == 0;
-        asks && host.is_some_and(|host| wire.neighbours.is_silent(host, wire.now))
+        let Some(host) = host.filter(|&host| !wire.is_separate_from(host)) else { return false };
+        let asks = !wire.behaviours.neighbours_always_answer && self.id & 2 == 0 || wire.is_vacant(host);
+        asks && wire.neighbours.is_silent(host, wire.now)
     }
 
     fn keep_alive(&mut self, options: &Options, wire: &mut Wire) -> Result<(), Errno> {
@@ -137,7 +184,7 @@ impl Connection {
         }
         let probes = self.timer.keep_alive_probes;
         let gives_up = match options.value(options::USER_TIMEOUT) * MILLISECOND {
-            0 => probes >= options.value(options::KEEP_COUNT),
+            0 => probes >= wire.sysctls.value(options, options::KEEP_COUNT),
             timeout => probes > 0 && wire.now - self.timer.last_heard >= timeout,
         };
         if gives_up || self.closed_at.is_some() {

@@ -3,10 +3,13 @@
 use std::collections::BTreeMap;
 
 use stormglass_core::coverage::Coverage;
+use stormglass_core::excuse::Harm;
 use stormglass_core::figure::Figure;
 use stormglass_core::id::NodeId;
+use stormglass_core::internal::network::TIME_TO_NOTICE;
 use stormglass_core::monitor::{Monitor, View};
 use stormglass_core::time::{Duration, Time};
+use stormglass_core::tolerance::Impact;
 use stormglass_core::verdict::{Verdict, Violation};
 use stormglass_explore::report::WARNED;
 
@@ -65,6 +68,12 @@ impl BecomesReady {
             self.listeners.push((id, node.group_name(), !is_silent));
         }
     }
+}
+
+/// Whether the timeouts of programs have had their time since a fault has last forgotten a connection.
+fn could_notice(at: Time, world: &dyn View<impl CheckedSystem>) -> bool {
+    let mut lingering = world.disturbances().into_iter().filter(|it| it.does(Harm::Lingers));
+    lingering.all(|it| it.impact == Impact::Harmless || it.fault.at + TIME_TO_NOTICE <= at)
 }
 
 impl<S: CheckedSystem> Monitor<S> for BecomesReady {
@@ -146,6 +155,7 @@ impl<S: CheckedSystem> Monitor<S> for BecomesReady {
                         continue;
                     }
                     has_failed = at >= since + TIME_TO_RECOVER
+                        && could_notice(at, world)
                         && !node.is_stopping()
                         && !node.counts_as_ready()
                         && !node.waits_for_others();

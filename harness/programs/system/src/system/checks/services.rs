@@ -137,6 +137,12 @@ impl Services {
             );
             Coverage::new(WARNED, (!is_silent).into(), is_silent.into()).add_to(&text, &mut self.counts);
         }
+        if let Some(port) = node.stalled_connection() {
+            let text = format!(
+                "`{name}` still waits for a dead connection to port {port} at the end; give the connection a timeout, or add a health check that uses it"
+            );
+            Coverage::new(WARNED, 0, 1).add_to(&text, &mut self.counts);
+        }
         if node.has_closed_ports() && group.launch().health.is_none() {
             let text = format!(
                 "`{name}` still runs at the end, but has closed all its ports; a health check would tell whether its server is dead"

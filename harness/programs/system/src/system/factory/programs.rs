@@ -8,6 +8,7 @@ use stormglass_core::cluster::Cluster;
 use stormglass_core::disk::{Disk, Paths};
 use stormglass_core::id::{Address, ClientId, NodeId};
 use stormglass_core::internal::event::{DetailsOf, Traced};
+use stormglass_core::internal::network::FlowsOf;
 use stormglass_core::internal::{CheckFacts, ConnectionsOf};
 use stormglass_core::monitor::Monitor;
 use stormglass_core::system::{Checksum, Role, System};
@@ -93,6 +94,10 @@ impl System for Programs {
     const CONTINUING_CHECKS: &'static [&'static str] = monitors::CONTINUING;
     const CONNECTIONS: Option<ConnectionsOf<ProgramNode>> =
         Some(ConnectionsOf(ProgramNode::connections_with));
+    const FLOWS: Option<FlowsOf<Programs>> = Some(FlowsOf {
+        node: ProgramNode::flows,
+        message: |message| if let Message::Packet(packet) = message { packet.flow() } else { None },
+    });
     const SCRIPT: Option<fn(&mut dyn std::any::Any)> = Some(AnyClient::direct::<Programs>);
     const PATHS: fn(&Disk) -> Paths = stormglass_linux::paths_on;
     const STUCK_THREADS: Option<fn(&ProgramNode) -> Vec<String>> = Some(ProgramNode::stuck_threads);

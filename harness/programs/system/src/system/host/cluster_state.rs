@@ -12,6 +12,7 @@ use stormglass_linux::{Obstacle, SharedFiles};
 
 use super::command_starts::Starts;
 use super::context::Cx;
+use super::directory::Directory;
 use super::journal::Journal;
 use super::member::Member;
 use crate::system::settings::group::Group;
@@ -23,6 +24,8 @@ pub(crate) struct ClusterState {
     pub(crate) assertions: Assertions,
     pub(crate) starts: Starts,
     pub(crate) journal: Journal,
+    /// It is created in the first step of a container.
+    pub(super) directory: Option<Directory>,
     reached: BTreeMap<NodeId, Reached>,
     /// What the healthy starts of each host looked for and did not find. It outlasts a loss of power.
     pub(crate) harmless: BTreeMap<Address, Vec<Obstacle>>,

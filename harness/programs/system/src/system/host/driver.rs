@@ -12,13 +12,17 @@ use stormglass_core::behaviours::Behaviours;
 use stormglass_core::clock::EPOCH;
 use stormglass_core::commons::Noticed;
 use stormglass_core::id::Address;
+use stormglass_core::internal::network::LookupFault;
 use stormglass_core::time::{Duration, Time};
-use stormglass_linux::internal::answer;
+use stormglass_linux::internal::{
+    answer, attach, detach, set_lookup_fault, set_running, take_disturbed_lookups,
+};
 use stormglass_linux::net::Packet;
 use stormglass_linux::{Exit, Host, Job, Machine, Notice, Stream};
 
 use super::cluster_state::{ClusterState, wake_all};
 use super::context::Cx;
+use super::directory::Directory;
 use super::errors::{not_written, with_cure};
 use super::event::{Event, Message, Timer};
 use super::journal::Entry;
@@ -29,6 +33,7 @@ use crate::system::output::evidence::{Evidence, Log};
 use crate::system::output::text::printable;
 use crate::system::settings::command_line::CommandLine;
 use crate::system::settings::launch::{Launch, NO_BYTECODE};
+use crate::system::settings::layout::ip_of;
 use crate::system::software::lookup::PROJECT;
 
 /// What the node or client must know of its processes.
@@ -66,6 +71,10 @@ pub(crate) struct HostDriver {
     watched: Option<Address>,
     /// Its programs can compute for this long before the time of the run passes.
     pub(crate) head_start: Duration,
+    /// Its container starts with this address in the next step.
+    pub(crate) starts_at: Option<Ipv4Addr>,
+    /// What its lookups suffer. It outlasts the machine.
+    pub(crate) lookup_fault: Option<LookupFault>,
     pub(crate) asserted: assertions::Reader,
     /// A command of the user who looks inside.
     pub(crate) shell: Option<ShellSession>,
@@ -178,6 +187,7 @@ impl HostDriver {
             launch.container.has_shared_volumes().then(|| std::mem::take(&mut ClusterState::of(cx).files));
         let has_shared = shared.is_some();
         let reached = (self.machine.is_none() && launch.has_coverage).then(|| cx.inside().cloned()).flatten();
+        let running = member.is_on_bridge(behaviours).then(|| Directory::of(member, cx).running().clone());
         let step = cx.change_disk(|disk| {
             let host = &mut Host { elapsed, wall, draws, disk };
             let boots = self.machine.is_none();
@@ -193,6 +203,14 @@ impl HostDriver {
                     empty.insert(booted.map_err(|failure| with_cure(&failure, launch))?)
                 }
             };
+            set_lookup_fault(machine, self.lookup_fault);
+            if let Some(running) = &running {
+                set_running(machine, running);
+                self.starts_at.take().into_iter().for_each(|address| attach(machine, address, host));
+                if !running.contains_key(&ip_of(member.address)) {
+                    detach(machine, elapsed);
+                }
+            }
             let input = &mut Input { machine, host, member, launch, behaviours };
             if boots {
                 input.write_files(Storage::Installed).map_err(not_written)?;
@@ -217,6 +235,9 @@ impl HostDriver {
         self.head_start = self.head_start.saturating_sub(step.work);
         self.watched = member.settings.script.is_some().then_some(member.address);
         self.machine.iter_mut().for_each(|machine| triggers::after_step(machine, member, cx));
+        if let Some(count @ 1..) = self.machine.as_mut().map(take_disturbed_lookups) {
+            cx.commons().noticed.push(Noticed::DisturbedLookups(count));
+        }
         let mut events = Vec::new();
         for notice in step.notices {
             self.notice(notice, member, launch, cx, &mut events);
@@ -388,6 +409,7 @@ impl HostDriver {
             Notice::Synced(is_durable) => out.push(ProcessEvent::Synced(is_durable)),
             Notice::Refused(call) => cx.emit(Event::Refused(call)),
             Notice::UnknownName(name) => cx.emit(Event::UnknownName(name)),
+            Notice::Unreached(address) if is_of_container(&address, cx) => {}
             Notice::Unreached(address) => cx.emit(Event::Unreached(address)),
             Notice::SyncedMemory(folder) => cx.emit(Event::SyncedMemory(folder)),
             Notice::SyncedShared(folder) => cx.emit(Event::Warning(format!(
@@ -431,6 +453,15 @@ impl HostDriver {
             opened.lock().unwrap_or_else(PoisonError::into_inner).insert(path, real);
         }
     }
+}
+
+/// Whether a container has this address while it runs, or has had it.
+fn is_of_container(address: &str, cx: &mut Cx<'_>) -> bool {
+    ClusterState::of(cx)
+        .directory
+        .as_ref()
+        .zip(address.parse().ok())
+        .is_some_and(|(it, address)| it.knows(address))
 }
 
 /// Sends a packet to one host, or to all others. It vanishes if no host has this address.

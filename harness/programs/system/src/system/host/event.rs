@@ -205,7 +205,7 @@ fn explanation<S: Serializer>(facts: &ExitFacts, serializer: S) -> Result<S::Ok,
         Meaning::Excused(Excuse::DiskError | Excuse::DamagedDisk) => (1, "DiskError"),
         Meaning::Excused(Excuse::MayExit | Excuse::RepeatedJob) => (2, "Setting"),
         Meaning::Excused(Excuse::RestartPolicy) => (3, "Policy"),
-        Meaning::Excused(Excuse::OomKill | Excuse::NoDescriptors) => (4, "Platform"),
+        Meaning::Excused(Excuse::OomKill | Excuse::NoDescriptors | Excuse::MissingName) => (4, "Platform"),
     };
     serializer.serialize_unit_variant("Explanation", index, name)
 }

@@ -80,6 +80,7 @@ pub(crate) enum Excuse {
     RestartPolicy,
     OomKill,
     NoDescriptors,
+    MissingName,
 }
 
 impl Excuse {
@@ -92,6 +93,9 @@ impl Excuse {
             Excuse::RestartPolicy => "`restart` allows it",
             Excuse::OomKill => "it follows an OOM kill",
             Excuse::NoDescriptors => "its descriptors were exhausted",
+            Excuse::MissingName => {
+                "a fault has started it while a name was missing; Docker would need `restart` to try again"
+            }
         }
     }
 }

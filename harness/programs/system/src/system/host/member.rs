@@ -1,11 +1,13 @@
 //! The place of one host in the system, and the names that its resolver knows.
 
+use std::collections::BTreeSet;
 use std::net::Ipv4Addr;
 use std::sync::{Arc, Mutex, PoisonError};
 
+use stormglass_core::behaviours::Behaviours;
 use stormglass_core::cluster::Cluster;
 use stormglass_core::id::Address;
-use stormglass_linux::net::Neighbourhood;
+use stormglass_linux::net::{Bridge, Container, Neighbourhood};
 use stormglass_plan::internal::script::CHECK as SCRIPT;
 
 use crate::system::settings::group::Group;
@@ -53,12 +55,21 @@ impl Member {
         self.settings.script_host(&self.layout.cluster) == Some(self.address)
     }
 
+    /// Whether this host is a container that joins and leaves its networks.
+    pub(crate) fn is_on_bridge(&self, behaviours: Behaviours) -> bool {
+        !behaviours.containers_are_services
+            && self.place(self.address).is_some_and(|(group, _)| has_image(group))
+    }
+
     /// What this host knows of the others.
     pub(crate) fn neighbourhood(&self) -> Neighbourhood {
         let mut known = self.names.0.lock().unwrap_or_else(PoisonError::into_inner);
         known.take_if(|(cluster, _)| *cluster != self.layout.cluster);
         let mut own = known.get_or_insert_with(|| (self.layout.cluster.clone(), self.shared())).1.clone();
         own.addresses.extend(self.place(self.address).and_then(|(group, index)| group.addresses.get(index)));
+        if let Some((Group { network, .. }, _)) = self.place(self.address) {
+            (own.sysctls, own.resolver_options) = (network.sysctls, network.resolver_options.clone());
+        }
         // Test commands are written for peers that are killed, and so reset their connections.
         let is_driver =
             |(group, _): (&Group, _)| group.is_spared || self.settings.groups.iter().all(|it| !it.is_spared);
@@ -78,8 +89,8 @@ impl Member {
 
     /// The first name of an address is that which a reverse lookup finds.
     fn shared(&self) -> Neighbourhood {
-        let (mut own, mut of_groups) = (Vec::new(), Vec::new());
-        for (number, group) in self.settings.groups.iter().enumerate() {
+        let (mut own, mut of_groups, groups) = (Vec::new(), Vec::new(), &self.settings.groups);
+        for (number, group) in groups.iter().enumerate() {
             for (index, &node) in self.layout.nodes_of(number).iter().enumerate() {
                 let host = ip_of(node.into());
                 let entry = |name: &str| {
@@ -87,6 +98,10 @@ impl Member {
                 };
                 own.extend(group.hostnames.get(index).map(|name| entry(name)));
                 of_groups.extend(group.aliases.iter().map(String::as_str).chain([group.name]).map(entry));
+                let further = names_on_networks(group, index).into_iter();
+                let is_free =
+                    |name: &String| !group.aliases.contains(name) && groups.iter().all(|it| it.name != name);
+                of_groups.extend(further.filter(is_free).map(|name| entry(&name)));
             }
         }
         // A node can have the name of its group.
@@ -95,8 +110,7 @@ impl Member {
         let is_free = own.iter().chain(&of_groups).all(|(name, ..)| name != SCRIPT);
         of_groups.extend(script.filter(|_| is_free).map(|ip| (SCRIPT.to_owned(), ip, ip)));
         let hosts = self.layout.hosts();
-        let has_containers =
-            self.settings.groups.iter().any(|group| group.launch().container.image.is_some());
+        let has_containers = groups.iter().any(has_image);
         let is_taken =
             |name: &String| has_containers && own.iter().chain(&of_groups).any(|(other, ..)| other == name);
         let built_in = Vec::from_iter(
@@ -105,8 +119,61 @@ impl Member {
         let mut addresses: Vec<Ipv4Addr> = hosts.iter().map(|(address, _)| *address).collect();
         addresses.sort_unstable();
         let mut shared = Neighbourhood::default();
+        shared.bridge = has_containers.then(|| Arc::new(self.bridge(&built_in)));
         shared.names = own.into_iter().chain(built_in).chain(of_groups).collect();
         (shared.hosts, shared.asks_hosts) = (addresses.into(), self.settings.asks_hosts);
         shared
     }
+
+    /// `built_in` has the names such as `n2` that no container has taken.
+    fn bridge(&self, built_in: &[(String, Ipv4Addr, Ipv4Addr)]) -> Bridge {
+        let (mut bridge, groups) = (Bridge::default(), &self.settings.groups);
+        let hosts_of =
+            |group| Vec::from_iter(self.layout.nodes_of(group).iter().map(|&node| ip_of(node.into())));
+        for (number, group) in groups.iter().enumerate().filter(|(_, group)| has_image(group)) {
+            // A node can have the name of its group.
+            let is_taken =
+                groups.iter().flat_map(|it| &it.hostnames).any(|it| it.eq_ignore_ascii_case(group.name));
+            for (index, &node) in self.layout.nodes_of(number).iter().enumerate() {
+                let (host, network) = (ip_of(node.into()), &group.network);
+                let id = built_in.iter().filter(|it| it.1 == host).map(|it| &it.0);
+                let names = network
+                    .container_name
+                    .iter()
+                    .chain(group.hostnames.get(index))
+                    .chain(id)
+                    .chain(&group.aliases);
+                let names =
+                    names.map(|it| it.to_ascii_lowercase()).chain((!is_taken).then(|| group.name.to_owned()));
+                let container = Container {
+                    names: names.collect(),
+                    networks: network.networks.clone(),
+                    links: network
+                        .links
+                        .iter()
+                        .map(|(alias, group)| (alias.clone(), hosts_of(*group)))
+                        .collect(),
+                    fixed: group.addresses.get(index).copied(),
+                };
+                bridge.0.insert(host, container);
+            }
+        }
+        bridge
+    }
+}
+
+fn has_image(group: &Group) -> bool {
+    group.launch().container.image.is_some()
+}
+
+/// The further names that a container has on any of its networks, also with the name of that network. Other hosts find them all.
+fn names_on_networks(group: &Group, index: usize) -> BTreeSet<String> {
+    let mut names = BTreeSet::from_iter(group.network.names().cloned());
+    for (network, aliases) in &group.network.networks {
+        let own =
+            group.hostnames.get(index).into_iter().chain(&group.network.container_name).chain(&group.aliases);
+        let all = own.chain(aliases).map(String::as_str).chain([group.name]);
+        names.extend(all.map(|name| format!("{name}.{network}").to_ascii_lowercase()));
+    }
+    names
 }

@@ -2,7 +2,7 @@
 //!
 //! Each packet has the time at which it was sent. One that never arrived has the reason as its comment.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::error::Error;
 use std::io::Write;
 use std::sync::{Arc, Mutex, PoisonError};
@@ -73,13 +73,14 @@ pub(super) fn write(mut run: Run, out: &mut dyn Write) -> Result<usize, String> 
             shared.lock().unwrap_or_else(PoisonError::into_inner).add(record, packet);
         }
     }));
-    let names = names(&run);
+    let mut names = names(&run);
     while run.step() {
         run.simulation.take_events().iter().for_each(|record| locked().note_loss(record));
     }
     if run.rewinding().start_again_if_failed() {
         return write(run, out);
     }
+    names.records.extend(further_names(&locked().packets));
     write_blocks(names, &locked().packets, out).map_err(|error| error.source().unwrap_or(&error).to_string())
 }
 
@@ -126,4 +127,13 @@ fn names(run: &Run) -> NameResolutionBlock<'static> {
         ]
     });
     NameResolutionBlock { records: records.collect(), options: Vec::new() }
+}
+
+/// The other addresses from which hosts have sent, such as that of a container that has moved.
+fn further_names(packets: &[Captured]) -> Vec<name_resolution::Record<'static>> {
+    let all = packets.iter().filter_map(|it| Some((it.packet.source()?, it.ends[0])));
+    let record = |(ip_addr, host): (_, Address)| {
+        name_resolution::Record::Ipv4(Ipv4Record { ip_addr, names: vec![host.to_string().into()] })
+    };
+    BTreeSet::from_iter(all.filter(|&(ip, host)| ip != ip_of(host))).into_iter().map(record).collect()
 }

@@ -27,7 +27,10 @@ impl ProgramNode {
     pub(super) fn exited(&mut self, what: String, exit: Option<Exit>, cx: &mut Cx<'_>) {
         let settings = self.member.settings.clone();
         let group = &settings.groups[self.group];
-        let incarnation = self.end("its container has exited", cx);
+        let mut incarnation = self.end("its container has exited", cx);
+        if self.has_started_too_early(&incarnation, cx) {
+            incarnation.shortage = Some((Excuse::MissingName, cx.elapsed()));
+        }
         let age = cx.elapsed().since(incarnation.began);
         let (all, unexplained) = if age < STABLE { self.service.exits } else { (0, 0) };
         let is_awaited = self.dependent(|what| what == Dependency::Finished).is_some();

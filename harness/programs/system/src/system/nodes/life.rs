@@ -8,7 +8,6 @@ use super::ProgramNode;
 use super::incarnation::Incarnation;
 use super::service::{Action, Stage};
 use crate::system::host::context::Cx;
-use crate::system::host::driver::HostDriver;
 use crate::system::host::event::{Event, Timer};
 
 impl ProgramNode {
@@ -30,6 +29,9 @@ impl ProgramNode {
         if let Some(stage) = (action == Action::Boot).then(|| self.held_stage(cx)).flatten() {
             self.service.stage = stage;
             return self.step(cx, |_| ());
+        }
+        if action == Action::Boot {
+            self.attach(self.take_move(cx), cx);
         }
         let (group, service) = (&self.member.settings.groups[self.group], &mut self.service);
         if action == Action::Boot {
@@ -123,6 +125,7 @@ impl ProgramNode {
     /// The container has ended, in any way. Returns what was observed of it.
     pub(super) fn end(&mut self, why: &'static str, cx: &mut Cx<'_>) -> Incarnation {
         self.end_helpers(why, cx);
+        self.detach(cx);
         let next = Incarnation::new(cx.elapsed(), self.group());
         std::mem::replace(&mut self.service.incarnation, next)
     }
@@ -151,7 +154,8 @@ impl ProgramNode {
             ));
         }
         self.note_replacement(cx);
-        (self.host, self.version) = (HostDriver::default(), self.wanted_version(cx));
+        let lookup_fault = std::mem::take(&mut self.host).lookup_fault;
+        (self.host.lookup_fault, self.version) = (lookup_fault, self.wanted_version(cx));
         if !cx.behaviours().containers_are_services {
             self.host.recall_earlier_starts(&self.member, cx);
         }

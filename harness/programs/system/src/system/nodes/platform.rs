@@ -1,7 +1,7 @@
 //! Follows the orders that the faults of a platform give to a node.
 //!
 //! An order to stop waits until the program is ready, as an operator would. It stays in the commons until the program has started again, so it
-//! outlasts a loss of power. `Replace` becomes `Move` when the old container is gone.
+//! outlasts a loss of power. `Replace` becomes `Move` when the old container is gone, and `Move` becomes `Restart` when it has its new address.
 
 use stormglass_core::id::NodeId;
 use stormglass_core::internal::platform::{Action as Ordered, Order, Outcome};
@@ -60,6 +60,12 @@ impl ProgramNode {
     pub(super) fn note_replacement(&self, cx: &mut Cx<'_>) {
         let own = cx.commons().platform.orders.iter_mut().filter(|it| it.node == self.id() && it.has_begun);
         own.filter(|it| it.action == Ordered::Replace).for_each(|it| it.action = Ordered::Move);
+    }
+
+    /// Whether this start must have another address. Later ones keep it.
+    pub(super) fn take_move(&self, cx: &mut Cx<'_>) -> bool {
+        let own = cx.commons().platform.orders.iter_mut().filter(|it| it.node == self.id() && it.has_begun);
+        own.filter(|it| it.action == Ordered::Move).map(|it| it.action = Ordered::Restart).count() > 0
     }
 
     /// A call has failed, because a fault has exhausted the descriptors.

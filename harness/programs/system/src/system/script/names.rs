@@ -120,7 +120,12 @@ impl Names<'_> {
             // Stories call the replicas of a group `api-1` and `api-2`.
             let is_named = |position: usize| {
                 group.name == name
-                    || group.aliases.iter().chain(group.hostnames.get(position)).any(|it| it == name)
+                    || group
+                        .aliases
+                        .iter()
+                        .chain(group.network.names())
+                        .chain(group.hostnames.get(position))
+                        .any(|it| it == name)
                     || name.strip_prefix(group.name) == Some(&format!("-{}", position + 1))
             };
             let named = Vec::from_iter(

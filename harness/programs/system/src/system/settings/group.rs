@@ -13,6 +13,7 @@ use super::changes::{Change, Step, Target};
 use super::command_line::CommandLine;
 use super::given_files::{absolute, is_on_disk};
 use super::launch::Launch;
+use super::network::NetworkSettings;
 use super::template::{List, Scope, Template};
 use super::written::Written;
 use crate::system::output::text::interned;
@@ -28,6 +29,7 @@ pub(crate) struct Group {
     pub(crate) hostnames: Vec<String>,
     pub(crate) aliases: Vec<String>,
     pub(crate) addresses: Vec<Ipv4Addr>,
+    pub(crate) network: NetworkSettings,
     /// The first is the group's own.
     pub(crate) versions: Vec<Version>,
     pub(crate) ready: Option<Pattern>,
@@ -111,6 +113,7 @@ impl Group {
             hostnames: settings.hostnames.clone(),
             aliases: settings.aliases.clone(),
             addresses: settings.addresses.clone(),
+            network: NetworkSettings::new(settings, scope, &path)?,
             versions,
             ready: settings
                 .ready

@@ -1,0 +1,42 @@
+//! What the engine and hosts with an operating system tell each other for the faults `forget` and `bad-lookups`.
+
+use crate::id::Address;
+use crate::random::Ratio;
+use crate::system::System;
+use crate::time::{Duration, Time};
+
+/// A program may take this long to notice a forgotten connection. Without any remedy, Linux takes a quarter of an hour.
+pub const TIME_TO_NOTICE: Duration = Duration::from_secs(120);
+
+/// One end of a TCP connection.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct Flow {
+    /// Both ends and all packets of the connection have this number.
+    pub id: u64,
+    /// For how long it has heard nothing; `None` while it waits for an acknowledgement.
+    pub idle: Option<Duration>,
+    /// After how much silence it sends a keepalive, if it ever does.
+    pub probes_after: Option<Duration>,
+}
+
+/// The ends that a node has, each with the host of the other end.
+pub type Flows = Vec<(Address, Flow)>;
+
+/// How the engine finds the connections of a system.
+pub struct FlowsOf<S: System> {
+    /// Those of a node whose monotonic clock shows this time.
+    pub node: fn(&S::Node, Time) -> Flows,
+    /// The [number](Flow::id) of the connection to which a message belongs.
+    pub message: fn(&S::Message) -> Option<u64>,
+}
+
+/// The parameters of the fault `bad-lookups`.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct LookupFault {
+    /// The share of the questions that it hits.
+    pub rate: Ratio,
+    /// Their answers are this late.
+    pub delay: Duration,
+    /// Whether their answers say that the server has failed.
+    pub fails: bool,
+}

@@ -1,0 +1,41 @@
+//! The connections of a host, as a NAT between the hosts sees them.
+
+use std::net::Ipv4Addr;
+
+use stormglass_core::internal::network::Flow;
+use stormglass_core::time::{Duration, Time};
+
+use super::connection::Connection;
+use super::{Network, Options, State};
+use crate::clock::Nanos;
+
+impl Network {
+    pub(crate) fn flows(&self, now: Time) -> Vec<(Ipv4Addr, Flow)> {
+        let span = |nanos: Nanos| Duration::from_nanos(nanos.max(0) as u64);
+        let flow = |(it, options): (&Connection, &Options)| {
+            let flow = Flow {
+                id: it.id ^ it.peer_id,
+                idle: it.idle_since().map(|since| span(now.as_nanos() as Nanos - since)),
+                probes_after: it.probes_after(options, &self.wire.sysctls).map(span),
+            };
+            Some((self.wire.host_of(it.remote.ip())?, flow))
+        };
+        self.with_other_hosts().filter_map(flow).collect()
+    }
+
+    pub(crate) fn stalled(&self, span: Duration) -> Vec<u16> {
+        let is_long = |since| self.wire.now - since >= span.as_nanos() as Nanos;
+        let all = self.with_other_hosts().map(|(connection, _)| connection);
+        let stalled = all.filter(|it| it.closed_at.is_none() && it.stalled_since().is_some_and(is_long));
+        stalled.map(|it| it.remote.port()).collect()
+    }
+
+    fn with_other_hosts(&self) -> impl Iterator<Item = (&Connection, &Options)> {
+        self.sockets.iter().filter_map(|(_, endpoint)| match &endpoint.state {
+            State::Connected(it) if it.is_open() && !self.wire.is_local(it.remote.ip()) => {
+                Some((&**it, &endpoint.options))
+            }
+            _ => None,
+        })
+    }
+}

@@ -1,0 +1,83 @@
+//! Which containers run, and which addresses they have.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::net::Ipv4Addr;
+use std::sync::Arc;
+
+use stormglass_linux::net::Running;
+
+use super::cluster_state::ClusterState;
+use super::context::Cx;
+use super::member::Member;
+use crate::system::settings::layout::ip_of;
+
+/// The second numbers of the addresses to which containers move. The last two numbers stay, so that readers recognise the host.
+const BLOCKS: std::ops::RangeInclusive<u8> = 201..=254;
+
+#[derive(Clone)]
+pub(crate) struct Directory {
+    running: Running,
+    /// The latest address of each container that has moved, by the first address of its host.
+    moved: BTreeMap<Ipv4Addr, Ipv4Addr>,
+    /// The fixed addresses, and all that containers have moved to.
+    known: BTreeSet<Ipv4Addr>,
+}
+
+impl Directory {
+    /// The directory of the run, without the containers whose hosts the engine has stopped.
+    pub(crate) fn of<'c>(member: &Member, cx: &'c mut Cx<'_>) -> &'c mut Directory {
+        let stopped = std::mem::take(&mut cx.commons().stopped);
+        let directory = ClusterState::of(cx).directory.get_or_insert_with(|| Directory::new(member));
+        stopped
+            .into_iter()
+            .for_each(|index| directory.remove(ip_of(member.layout.cluster.address_at(index))));
+        directory
+    }
+
+    /// Compose connects the containers that wait for no other one before any of their programs is far enough to look up a name.
+    fn new(member: &Member) -> Directory {
+        let groups = member.settings.groups.iter().enumerate();
+        let first = groups.filter(|(_, group)| group.depends_on.is_empty());
+        let hosts =
+            first.flat_map(|(index, _)| member.layout.nodes_of(index)).map(|&node| ip_of(node.into()));
+        Directory {
+            running: Arc::new(hosts.map(|host| (host, host)).collect()),
+            moved: BTreeMap::new(),
+            known: member.settings.groups.iter().flat_map(|group| group.addresses.iter().copied()).collect(),
+        }
+    }
+
+    pub(crate) const fn running(&self) -> &Running {
+        &self.running
+    }
+
+    /// Whether a container has this address, or has had it.
+    pub(super) fn knows(&self, address: Ipv4Addr) -> bool {
+        self.known.contains(&address)
+    }
+
+    /// The container of this host starts. Returns its address.
+    pub(crate) fn add(&mut self, host: Ipv4Addr) -> Ipv4Addr {
+        let address = *self.moved.get(&host).unwrap_or(&host);
+        Arc::make_mut(&mut self.running).insert(host, address);
+        address
+    }
+
+    pub(crate) fn remove(&mut self, host: Ipv4Addr) {
+        if self.running.contains_key(&host) {
+            Arc::make_mut(&mut self.running).remove(&host);
+        }
+    }
+
+    /// Gives the container of this host another address for its next start.
+    pub(crate) fn give_address(&mut self, host: Ipv4Addr, member: &Member) {
+        let ([_, _, third, last], block) =
+            (host.octets(), self.moved.get(&host).map_or(0, |it| it.octets()[1]));
+        let is_free =
+            |ip: &Ipv4Addr| member.settings.groups.iter().all(|group| !group.addresses.contains(ip));
+        let later = BLOCKS.filter(|&it| it > block).chain(BLOCKS);
+        let next = later.map(|block| Ipv4Addr::new(10, block, third, last)).find(is_free);
+        self.moved.extend(next.map(|address| (host, address)));
+        self.known.extend(next);
+    }
+}

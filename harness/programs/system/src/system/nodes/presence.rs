@@ -1,0 +1,59 @@
+//! A node in the network. A container is on its networks from its start to its end.
+
+use stormglass_core::internal::network::{Flows, TIME_TO_NOTICE};
+use stormglass_core::time::Time;
+use stormglass_files::programs::Restart;
+use stormglass_linux::internal::{flows, has_missed_name, stalled_connections};
+
+use super::ProgramNode;
+use super::incarnation::Incarnation;
+use crate::system::host::context::Cx;
+use crate::system::host::directory::Directory;
+use crate::system::host::event::Event;
+use crate::system::settings::layout::ip_of;
+
+impl ProgramNode {
+    /// The container starts in the next step of its machine. If it `is_moved`, it gets another address, unless its own is fixed.
+    pub(super) fn attach(&mut self, is_moved: bool, cx: &mut Cx<'_>) {
+        if !self.member.is_on_bridge(cx.behaviours()) {
+            return;
+        }
+        let (host, directory) = (ip_of(self.member.address), Directory::of(&self.member, cx));
+        let is_moved = is_moved && self.group().addresses.is_empty();
+        if is_moved {
+            directory.give_address(host, &self.member);
+        }
+        let address = directory.add(host);
+        self.host.starts_at = Some(address);
+        if is_moved {
+            cx.emit(Event::Platform(format!("gets the address {address}")));
+        }
+    }
+
+    /// Its open connections with other hosts. `now` is its monotonic clock.
+    pub(crate) fn flows(&self, now: Time) -> Flows {
+        let all = self.host.machine().into_iter().flat_map(|machine| flows(machine, now));
+        all.filter_map(|(host, flow)| Some((self.member.layout.host_at(host)?, flow))).collect()
+    }
+
+    /// The port of a peer for whose answer its program has waited for a minute.
+    pub(crate) fn stalled_connection(&self) -> Option<u16> {
+        stalled_connections(self.host.machine()?, TIME_TO_NOTICE / 2).pop()
+    }
+
+    /// Whether it has exited while a fault was starting it again, after it has not found a name because of a fault or a stopped container. Without a
+    /// restart policy, only an operator starts a container, and would try again.
+    pub(super) fn has_started_too_early(&self, ended: &Incarnation, cx: &Cx<'_>) -> bool {
+        self.member.is_on_bridge(cx.behaviours())
+            && self.group().restart == Some(Restart::No)
+            && !(self.service.is_first_start || ended.is_ready || ended.was_healthy)
+            && self.host.machine().is_some_and(has_missed_name)
+    }
+
+    /// The container has ended.
+    pub(super) fn detach(&self, cx: &mut Cx<'_>) {
+        if self.member.is_on_bridge(cx.behaviours()) {
+            Directory::of(&self.member, cx).remove(ip_of(self.member.address));
+        }
+    }
+}
