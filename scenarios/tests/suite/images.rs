@@ -5,6 +5,7 @@ mod cache;
 mod giving_up;
 mod life;
 mod networks;
+mod outages;
 mod outside;
 mod parts;
 mod released;

@@ -76,7 +76,12 @@ impl Layer {
         let tools = std::env::var("STORMGLASS_TOOLS").unwrap_or_default();
         let listed = String::from_utf8(
             Command::new("ldd")
-                .env("LD_LIBRARY_PATH", tools + "/servers/usr/lib/x86_64-linux-gnu")
+                .env(
+                    "LD_LIBRARY_PATH",
+                    ["servers", "outages"]
+                        .map(|it| format!("{tools}/{it}/usr/lib/x86_64-linux-gnu"))
+                        .join(":"),
+                )
                 .args(paths)
                 .output()
                 .unwrap()
