@@ -12,7 +12,7 @@ use super::{run, shell, write};
 const INPUTS: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/../snapshots/inputs/containers");
 
 /// What `process-one.c` prints on Linux.
-const OF_PROCESS_ONE: &str = "\
+pub(super) const OF_PROCESS_ONE: &str = "\
 > pid 1, parent 0
 > kill(1, 15) gives 0, handled 0
 > kill(1, 9) gives 0, handled 0
@@ -30,7 +30,7 @@ const OF_PROCESS_ONE: &str = "\
 > the orphan 12 exits with 7, and is gone: 1
 ";
 
-fn compile(folder: &TempDir, name: &str) -> String {
+pub(super) fn compile(folder: &TempDir, name: &str) -> String {
     let program = format!("{}/{name}", folder.path().display());
     assert!(
         Command::new("cc").args([&format!("{INPUTS}/{name}.c"), "-o", &program]).status().unwrap().success()
@@ -111,14 +111,6 @@ fn the_inputs_give_the_results_of_docker() {
 fn process_one_follows_the_rules_of_linux() {
     let lines = printed(&stacks(&["process-one"]), "  a: { image: 'box:1', command: process-one }", "");
     assert_eq!(String::from_iter(lines.iter().map(|line| format!("> {line}\n"))), OF_PROCESS_ONE);
-}
-
-#[test]
-#[ignore = "needs user namespaces: just outages-test"]
-fn outage_rules_of_process_one_are_those_of_a_real_namespace() {
-    let folder = tempdir().unwrap();
-    let real = Command::new("unshare").args(["-Urnpf", &compile(&folder, "process-one")]).output().unwrap();
-    assert_eq!(String::from_utf8_lossy(&real.stdout), OF_PROCESS_ONE);
 }
 
 #[test]

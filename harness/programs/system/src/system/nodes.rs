@@ -6,6 +6,7 @@
 //! ```
 
 mod exits;
+mod failed_start;
 mod health;
 mod incarnation;
 mod life;

@@ -12,8 +12,7 @@ use crate::system::host::cluster_state::ClusterState;
 use crate::system::host::context::Cx;
 use crate::system::host::event::{Event, Timer};
 use crate::system::host::exits::{Excuse, ExitFacts, Meaning};
-use crate::system::output::evidence::Evidence;
-use crate::system::output::text::{printable, without_numbers};
+use crate::system::output::text::printable;
 
 /// After this many exits in a row that nothing explains, the program is not started again.
 const EXITS_MAX: u32 = 3;
@@ -63,34 +62,8 @@ impl ProgramNode {
             return;
         }
         let evidence = self.host.take_evidence();
-        let is_by_policy = matches!(meaning, Meaning::Excused(Excuse::RestartPolicy | Excuse::RepeatedJob));
-        let is_early =
-            self.service.is_first_start && age < STABLE && meaning == Meaning::Excused(Excuse::RestartPolicy);
-        let in_loop = (is_early && !cx.behaviours().containers_are_services)
-            .then(|| self.count_early_exit(&what, &evidence, &incarnation, cx))
-            .flatten();
-        let has_failed = meaning == Meaning::FailedStart || in_loop.is_some();
-        let what = in_loop.map_or(what.clone(), |count| format!("{what}, {count} times in a row"));
-        if self.is_optional()
-            && (has_failed || meaning == Meaning::Unexplained && is_awaited && self.service.is_first_start)
-        {
-            let last =
-                evidence.last_line().map(|line| format!(": {}", without_numbers(line))).unwrap_or_default();
-            self.service.stage = Stage::Finished;
-            cx.set_timer(Timer::Clean, Duration::ZERO);
-            return self.give_up(&format!("cannot start: {what}{last}"), cx);
-        }
-        if has_failed {
-            self.service.stage = Stage::Stopped;
-            let hint = if self.has_left_processes(&incarnation) {
-                "; its container ends with it, so the server must stay in the foreground"
-            } else {
-                ""
-            };
-            return self.host.fail(
-                format!("the program of `{}` cannot start: {what}{hint}\n{}", group.name, evidence.text()),
-                cx,
-            );
+        if self.ends_first_start(&what, meaning, &evidence, &incarnation, cx) {
+            return;
         }
         if meaning == Meaning::Excused(Excuse::RestartPolicy) && incarnation.is_ready {
             cx.emit(Event::Warning(format!(
@@ -107,6 +80,8 @@ impl ProgramNode {
             self.service.stage = Stage::Stopped;
             cx.emit(Event::Stopped);
         } else {
+            let is_by_policy =
+                matches!(meaning, Meaning::Excused(Excuse::RestartPolicy | Excuse::RepeatedJob));
             let delay = match is_by_policy && self.is_like_docker(cx) {
                 true => group.restart_after + self.back_off(age, cx),
                 false => group.restart_after * u64::from(all + 1).min(BACKOFF_MAX),
@@ -152,29 +127,6 @@ impl ProgramNode {
         }
     }
 
-    /// Counts an exit during the first start. Returns the number of equal ones, if it is a crash loop that no other node can end.
-    fn count_early_exit(
-        &mut self,
-        what: &str,
-        evidence: &Evidence,
-        ended: &Incarnation,
-        cx: &mut Cx<'_>,
-    ) -> Option<u32> {
-        ClusterState::note(&self.member, cx, |reached| reached.has_exited_early = true);
-        let state = ClusterState::of(cx);
-        let is_starting = |&node| {
-            let it = state.reached(node);
-            it.has_started && !(it.was_ready || it.has_finished || it.has_exited_early || it.is_given_up)
-        };
-        if self.member.layout.cluster.nodes().iter().any(is_starting) {
-            self.service.early_exits = Default::default();
-            return None;
-        }
-        let what = format!("{what}: {}", without_numbers(evidence.last_line().unwrap_or_default()));
-        let is_in_contact = ended.has_received || self.launch().container.has_shared_volumes();
-        self.service.early_exits.add(what, is_in_contact)
-    }
-
     /// Whether its settings or what it has ever done show that its program must keep running.
     fn is_server(&self, ended: &Incarnation, cx: &mut Cx<'_>) -> bool {
         let (reached, has_check) = (ClusterState::of(cx).reached(self.id()), self.launch().health.is_some());
@@ -189,7 +141,7 @@ impl ProgramNode {
     }
 
     /// Whether its container has ended while processes were in the background.
-    fn has_left_processes(&self, ended: &Incarnation) -> bool {
+    pub(super) fn has_left_processes(&self, ended: &Incarnation) -> bool {
         ended.is_detached && self.launch().container.image.is_some()
     }
 
