@@ -78,12 +78,12 @@ lint:
     .ci/tools python
     shellcheck -x .ci/run .ci/nightly .ci/tools .ci/unpack-debs .ci/install-test .ci/cache .ci/dist/build .ci/dist/test .ci/releases/rustdoc-json harness/fleet/tests/slurm.sh harness/fleet/tests/slurm/*.sh systems-under-test/servers/*/*.sh harness/programs/system/tests/repeat.sh harness/engines/mini-redis/run
     ruff format --no-cache --check {{scripts}}
-    ruff check --config .ci/ruff.toml --no-cache {{scripts}} harness/python harness/fleet/tests/slurm harness/programs systems-under-test/servers systems-under-test/shop scenarios/tests scenarios/benches
+    ruff check --config .ci/ruff.toml --no-cache {{scripts}} harness/python harness/fleet/tests/slurm harness/programs systems-under-test/servers systems-under-test/shop systems-under-test/outages snapshots/inputs/networks scenarios/tests scenarios/benches
     mypy --strict --cache-dir target/mypy {{scripts}}
     ruff format --config .ci/ruff.toml --no-cache --check harness/python
     mypy --strict --cache-dir target/mypy --python-version 3.10 harness/python
     mypy --strict --cache-dir target/mypy --python-version 3.11 harness/programs/system/benches scenarios/benches
-    for file in systems-under-test/servers/*/*.py systems-under-test/shop/*.py; do mypy --strict --cache-dir target/mypy --python-version 3.11 --ignore-missing-imports $file || exit; done
+    for file in systems-under-test/servers/*/*.py systems-under-test/shop/*.py systems-under-test/outages/*/*.py; do mypy --strict --cache-dir target/mypy --python-version 3.11 --ignore-missing-imports $file || exit; done
     cargo fmt --all --check
     rustfmt --check --edition 2024 harness/plan/src/fault/*.rs harness/hosts/src/hosts/unsupported.rs harness/hosts/outside/tests/*.rs harness/hosts/outside/tests/*/*.rs
     cargo clippy --workspace --all-targets --features stormglass-pairs/pairs,stormglass-book/templates -- -D warnings
