@@ -35,7 +35,7 @@ def timed(work):
 
 def look(*names):
     for name in names:
-        say(name, timed(lambda: " ".join(sorted(socket.gethostbyname_ex(name.encode())[2]))))
+        say(name, timed(lambda name=name: " ".join(sorted(socket.gethostbyname_ex(name.encode())[2]))))
 
 
 def connect(host, timeout=None, **options):
@@ -59,7 +59,7 @@ def ask(connection):
 
 def dial(*hosts, timeout=None):
     for host in hosts:
-        say(host, timed(lambda: ask(connect(host, timeout))))
+        say(host, timed(lambda host=host: ask(connect(host, timeout))))
 
 
 def answer(descriptor, peer):
@@ -72,13 +72,13 @@ def accept(listener):
         _thread.start_new_thread(answer, listener._accept())
 
 
-exec(posix.environ.get(b"FIRST", ""))
+exec(posix.environ.get(b"FIRST", ""))  # noqa: S102
 # It listens only on the address of its own name, and without SO_REUSEADDR.
 listener = socket.socket()
 listener.bind((socket.gethostname().encode(), 80))
 set_options(listener, eval(posix.environ.get(b"OPTIONS", "{}")))
 listener.listen()
 _thread.start_new_thread(accept, (listener,))
-exec(posix.environ.get(b"STEPS", ""))
+exec(posix.environ.get(b"STEPS", ""))  # noqa: S102
 if not posix.environ.get(b"ENDS"):
     time.sleep(99_999)

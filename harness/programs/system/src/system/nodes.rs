@@ -237,6 +237,7 @@ impl ProgramNode {
     fn become_ready(&mut self, cx: &mut Cx<'_>) {
         if !std::mem::replace(&mut self.service.incarnation.is_ready, true) {
             self.service.incarnation.ports = self.host.listening_ports();
+            self.service.incarnation.ready_at = cx.elapsed();
             self.service.is_first_start &= !self.has_ready_pattern();
             if !self.service.is_first_start {
                 self.host.note_healthy_start(&self.member, cx);

@@ -60,6 +60,8 @@ pub(crate) enum Timer {
     Health,
     /// A container has run for a while without listening on a port.
     Silent,
+    /// A node can follow an order of the platform.
+    Order,
 }
 
 #[derive(Clone, Serialize)]

@@ -28,6 +28,8 @@ pub(crate) struct Incarnation {
     pub(crate) began: Time,
     pub(crate) role: Role,
     pub(crate) is_ready: bool,
+    /// When it last became ready, or else when it began.
+    pub(crate) ready_at: Time,
     /// Whether it has bound a port at any time.
     pub(crate) has_listened: bool,
     /// The ports on which the host listened when the program became ready.
@@ -61,6 +63,7 @@ impl Incarnation {
             began,
             role,
             is_ready: false,
+            ready_at: began,
             has_listened: false,
             ports: Vec::new(),
             disk_failed: None,

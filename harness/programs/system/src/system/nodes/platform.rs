@@ -5,15 +5,18 @@
 
 use stormglass_core::id::NodeId;
 use stormglass_core::internal::platform::{Action as Ordered, Order, Outcome};
+use stormglass_core::time::Duration;
 use stormglass_linux::Job;
 use stormglass_linux::internal::containers;
 
 use super::ProgramNode;
 use super::service::{Action, Stage};
 use crate::system::host::context::Cx;
-use crate::system::host::event::Event;
+use crate::system::host::event::{Event, Timer};
 use crate::system::host::exits::Excuse;
 use crate::system::output::text::printable;
+
+const FIRST_MOMENT: Duration = Duration::from_millis(200);
 
 impl ProgramNode {
     /// Does what its orders and its stage allow. It is called at the end of every step.
@@ -26,24 +29,25 @@ impl ProgramNode {
         if let Stage::Running(job) | Stage::Stopping(job) = self.service.stage {
             self.limit_descriptors(lacks_descriptors.then_some(job));
         }
-        for order in Vec::from_iter(self.orders(cx)) {
+        for order in Vec::from_iter(self.orders(cx).filter(|it| it.action != Ordered::ExhaustDescriptors)) {
+            let is_due = !order.has_begun && self.has_turn(order, cx);
             match (order.action, self.service.stage) {
-                (Ordered::ExhaustDescriptors, _) => {}
-                (_, Stage::Finished | Stage::Stopped) => self.finish_order(order, cx),
-                _ if is_over => self.finish_order(order, cx),
+                (_, stage) if is_over || matches!(stage, Stage::Finished | Stage::Stopped) => {
+                    self.finish_order(order, cx)
+                }
                 (Ordered::OomKill, Stage::Running(job) | Stage::Stopping(job)) => {
                     self.kill_largest(order, job, cx)
                 }
                 (Ordered::OomKill, _) => self.finish_order(order, cx),
                 (_, Stage::Running(_)) if order.has_begun => self.complete_restart(order, cx),
-                (_, Stage::Running(_)) if self.is_settled() && self.has_turn(order, cx) => {
-                    self.begin_restart(order, cx)
-                }
+                (_, Stage::Running(_)) if is_due && self.may_be_stopped(cx) => self.begin_restart(order, cx),
+                // One stop serves all orders that come before the next start.
+                (_, Stage::Stopping(_) | Stage::Held) if is_due => mark_begun(order, cx),
                 _ => {}
             }
         }
         if self.service.stage == Stage::Held && !self.is_held(cx) {
-            self.schedule(Action::Boot, Default::default(), cx);
+            self.schedule(Action::Boot, Duration::ZERO, cx);
         }
     }
 
@@ -104,6 +108,15 @@ impl ProgramNode {
         incarnation.is_ready || incarnation.was_healthy || !self.shares_state() && !self.has_ready_pattern()
     }
 
+    /// A server may listen before it handles signals, so it gets no stop signal in the first moment after that.
+    fn may_be_stopped(&self, cx: &mut Cx<'_>) -> bool {
+        let left = FIRST_MOMENT.saturating_sub(cx.elapsed().since(self.service.incarnation.ready_at));
+        if self.is_settled() && !left.is_zero() {
+            cx.set_timer(Timer::Order, left);
+        }
+        self.is_settled() && left.is_zero()
+    }
+
     /// The nodes of a group are replaced one after another.
     fn has_turn(&self, order: Order, cx: &mut Cx<'_>) -> bool {
         order.action != Ordered::Replace || self.in_line(order, cx).first() == Some(&self.id())
@@ -120,9 +133,7 @@ impl ProgramNode {
     }
 
     fn begin_restart(&mut self, order: Order, cx: &mut Cx<'_>) {
-        let platform = &mut cx.commons().platform;
-        platform.orders.iter_mut().filter(|it| **it == order).for_each(|it| it.has_begun = true);
-        platform.outcomes.push(Outcome { fault: order.fault, ended: 1, refused: 0 });
+        mark_begun(order, cx);
         self.note_fault(cx);
         let signal = containers::signal_name(self.launch().container.stop_signal(cx.behaviours()));
         cx.emit(Event::Platform(format!("gets its stop signal {signal}")));
@@ -190,6 +201,12 @@ impl ProgramNode {
         platform.outcomes.push(Outcome { fault: order.fault, ..Outcome::default() });
         wake(&self.in_line(order, cx), cx);
     }
+}
+
+fn mark_begun(order: Order, cx: &mut Cx<'_>) {
+    let platform = &mut cx.commons().platform;
+    platform.orders.iter_mut().filter(|it| **it == order).for_each(|it| it.has_begun = true);
+    platform.outcomes.push(Outcome { fault: order.fault, ended: 1, refused: 0 });
 }
 
 fn wake(nodes: &[NodeId], cx: &mut Cx<'_>) {

@@ -33,16 +33,7 @@ impl ProgramNode {
                     self.read(printable(line.as_bytes()), cx);
                 }
                 (ProcessEvent::Line(_, _, line) | ProcessEvent::Logged(line), _) => self.read(line, cx),
-                (ProcessEvent::Asked(_, words), Stage::Running(_)) => {
-                    if let [verb, role] = &words[..]
-                        && verb == "set-role"
-                        && *role != self.service.incarnation.role.0
-                    {
-                        self.service.incarnation.role = Role(interned(role));
-                        ClusterState::of(cx).has_roles = true;
-                        cx.emit(Event::Role(self.service.incarnation.role.0));
-                    }
-                }
+                (ProcessEvent::Asked(_, words), Stage::Running(_)) => self.take_role(&words, cx),
                 (ProcessEvent::DiskFailed, _) => self.service.incarnation.note_disk_error(cx),
                 (ProcessEvent::NoDescriptor, _) => self.note_refused_descriptor(cx),
                 (ProcessEvent::OutOfMemory(name), _) => self.run_out_of_memory(&name, cx),
@@ -119,6 +110,18 @@ impl ProgramNode {
             && let Some(how) = self.service.incarnation.end_in_background(exit, &self.host.listening_ports())
         {
             self.exited(format!("a process of `{}` {how}", self.launch().command.name), Some(exit), cx);
+        }
+    }
+
+    /// A closure of a test has said that it has a role.
+    fn take_role(&mut self, words: &[String], cx: &mut Cx<'_>) {
+        if let [verb, role] = words
+            && verb == "set-role"
+            && *role != self.service.incarnation.role.0
+        {
+            self.service.incarnation.role = Role(interned(role));
+            ClusterState::of(cx).has_roles = true;
+            cx.emit(Event::Role(self.service.incarnation.role.0));
         }
     }
 
