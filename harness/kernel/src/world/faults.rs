@@ -137,7 +137,7 @@ impl dyn Control + '_ {
     fn begin_host_fault(&mut self, index: usize, id: CausalId, fault: &OpenPlannedFault, host: u32) {
         match fault.inject.kind().family() {
             _ if let Some(action) = platform::action_of(&fault.inject) => {
-                self.order_node(index, id, action, host)
+                self.order_node(index, id, action, host);
             }
             Family::Process => self.begin_process_fault(index, id, &fault.inject, host),
             Family::Disk => self.begin_disk_fault(index, id, fault, host),

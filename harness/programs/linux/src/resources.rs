@@ -84,7 +84,7 @@ fn filled(os: &Os) -> u64 {
     let (mut pages, is_alone) = (Vec::new(), os.tasks.processes.len() == 1);
     for (_, memory) in memories(os) {
         memory.filled_pages(&mut |address, page| {
-            pages.push((address, if is_alone { 0 } else { crc32fast::hash(page) }))
+            pages.push((address, if is_alone { 0 } else { crc32fast::hash(page) }));
         });
     }
     pages.sort_unstable();
