@@ -207,6 +207,11 @@ pub struct Program {
     /// The bytes of memory that its processes may fill together. Beyond that, the largest one is killed, which is a violation.
     #[cfg_attr(feature = "scenarios", schemars(extend("x-unit" = "bytes")))]
     pub memory_limit: Option<u64>,
+    /// With an `image`: the bytes that fit into `/dev/shm`. Default: 64 MiB.
+    #[cfg_attr(feature = "scenarios", schemars(extend("x-unit" = "bytes")))]
+    pub shm_size: Option<u64>,
+    /// How many threads, processes and zombies the node may have. Beyond that, `fork` fails.
+    pub pids_limit: Option<u32>,
     /// The soft and the hard limit on the descriptors of each process.
     pub open_files: Option<[u32; 2]>,
     /// What happens after an exit. Default: `no` for an image; otherwise the program is started again, and only `may-exit` allows the exit.

@@ -108,6 +108,11 @@ pub(super) fn check(groups: &BTreeMap<String, Program>) -> Result<(), Problem> {
             ("build", group.build.is_some() && !has_image, "`build` needs `image`, the name of its result"),
             ("entrypoint", group.entrypoint.is_some() && !has_image, "only an `image` has an entry point"),
             ("pull", group.pull.is_some() && !has_image, "only an `image` is pulled"),
+            (
+                "shm-size",
+                group.shm_size.is_some() && !has_image,
+                "only the container of an `image` has this limit",
+            ),
             ("init", group.init && !has_image, "only the container of an `image` has its own process 1"),
             (
                 "optional",

@@ -23,10 +23,10 @@ pub(crate) const INCLUDE: Keys = keys("path project_directory env_file", "", "")
 pub(crate) const SERVICE: Keys = keys(
     "image build command entrypoint environment env_file working_dir user hostname container_name networks links extra_hosts volumes \
      volumes_from tmpfs read_only secrets configs healthcheck depends_on restart deploy scale profiles stdin_open network_mode pid ipc \
-     init tty stop_signal stop_grace_period mem_limit memswap_limit ulimits pull_policy sysctls dns_opt",
+     init tty stop_signal stop_grace_period mem_limit memswap_limit shm_size pids_limit ulimits pull_policy sysctls dns_opt",
     "ports expose mac_address external_links domainname dns dns_search cpu_count cpu_percent cpu_shares cpu_quota cpu_period \
-     cpu_rt_period cpu_rt_runtime cpus cpuset mem_reservation mem_swappiness oom_kill_disable oom_score_adj pids_limit \
-     shm_size blkio_config storage_opt cgroup cgroup_parent cap_add cap_drop privileged security_opt group_add userns_mode uts \
+     cpu_rt_period cpu_rt_runtime cpus cpuset mem_reservation mem_swappiness oom_kill_disable oom_score_adj \
+     blkio_config storage_opt cgroup cgroup_parent cap_add cap_drop privileged security_opt group_add userns_mode uts \
      device_cgroup_rules credential_spec isolation runtime platform pre_stop labels label_file \
      annotations attach logging develop pull_refresh_after",
     "devices gpus post_start pre_start provider models use_api_socket",
@@ -44,7 +44,7 @@ pub(crate) const DEPLOY: Keys = keys(
     "",
 );
 pub(crate) const RESOURCES: Keys = keys("limits", "reservations", "");
-pub(crate) const LIMITS: Keys = keys("memory", "cpus pids", "");
+pub(crate) const LIMITS: Keys = keys("memory pids", "cpus", "");
 pub(crate) const RESTART: Keys = keys("condition max_attempts", "delay window", "");
 pub(crate) const DEPENDENCY: Keys = keys("condition required restart", "", "");
 pub(crate) const ATTACHMENT: Keys = keys(

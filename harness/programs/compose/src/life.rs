@@ -17,6 +17,11 @@ pub(crate) fn add_to(group: &mut Table, service: &Node, notes: &mut Notes) -> Re
     set(group, "stop-signal", service.text_of("stop_signal")?.filter(|it| !it.is_empty()));
     set(group, "stop-grace", service.get("stop_grace_period").map(duration).transpose()?);
     set(group, "memory-limit", memory_limit(service, notes)?.map(u64::cast_signed));
+    let shm_size = service.get("shm_size").map(bytes).transpose()?.flatten();
+    set(group, "shm-size", shm_size.filter(|&it| it > 0).map(u64::cast_signed));
+    let pids = ["deploy", "resources", "limits", "pids"].into_iter().try_fold(service, Node::get);
+    let pids = pids.or(service.get("pids_limit")).filter(|it| !["0", "-1"].contains(&it.name()));
+    set(group, "pids-limit", pids.map(Node::number).transpose()?);
     for (name, limit) in service.entries_of("ulimits")? {
         match name.name() {
             "nofile" => set(group, "open-files", Some(open_files(limit)?)),

@@ -97,7 +97,7 @@ fn real(source: &Node, volume: &Node, notes: &mut Notes) -> Result<Origin> {
         (true, _) => {}
         (false, Some(false)) => return Err(source.error(format!("`{}` does not exist", portable(&path)))),
         (false, _) => {
-            notes.add(format!("{} does not exist, so it is an empty folder, as in Docker", portable(&path)));
+            notes.add(format!("{} does not exist, so it is an empty folder; Docker creates it for root, so other users could not write there", portable(&path)));
         }
     }
     Ok(Origin::Real(path))
@@ -121,6 +121,15 @@ fn named(source: &Node, project: &Project, notes: &mut Notes) -> Result<Origin> 
     Ok(Origin::Named(name))
 }
 
+/// Whether other users may not read a real file.
+fn is_private(path: &Path) -> bool {
+    #[cfg(unix)]
+    let mode = std::os::unix::fs::MetadataExt::mode;
+    #[cfg(not(unix))]
+    let mode = |_: &std::fs::Metadata| 0o644;
+    path.metadata().is_ok_and(|about| mode(&about) & 0o044 == 0)
+}
+
 /// Adds the secrets and configs that are files to `mounts`, and returns the others as the table `files`. The mounts of
 /// `/dev/null` move to that table too.
 pub(crate) fn add_granted(
@@ -135,42 +144,47 @@ pub(crate) fn add_granted(
             keys::check(grant, &keys::GRANT, &format!("{section}."), notes)?;
             let declared = project.declared(section, grant.get("source").unwrap_or(grant))?;
             keys::check(declared, &keys::GRANTED, &format!("{section}."), notes)?;
-            let text =
-                match (declared.get("file"), declared.get("environment"), verbatim(declared, "content")?) {
-                    (Some(file), ..) => {
-                        let path = Some(file.path()?)
-                            .filter(|it| it.exists())
-                            .ok_or_else(|| file.error("there is no such file"))?;
-                        let origin =
-                            if path == Path::new(NULL_DEVICE) { Origin::Null } else { Origin::Real(path) };
-                        mounts.insert(
-                            target.name().to_owned(),
-                            Mount { origin, is_read_only: true, is_empty: false },
-                        );
-                        grant
-                            .get("mode")
-                            .into_iter()
-                            .for_each(|_| notes.add_idle(format!("{section}.mode of a file")));
-                        continue;
+            let text = match (
+                declared.get("file"),
+                declared.get("environment"),
+                verbatim(declared, "content")?,
+            ) {
+                (Some(file), ..) => {
+                    let path = Some(file.path()?)
+                        .filter(|it| it.exists())
+                        .ok_or_else(|| file.error("there is no such file"))?;
+                    if is_private(&path) {
+                        notes.add(format!("only the owner of {} may read it; here the user of each container may, but in Docker only root and the user with that number", portable(&path)));
                     }
-                    (_, Some(name), _) => {
-                        let variables = name.file.variables.as_ref().unwrap_or(&project.variables);
-                        let value = variables
-                            .get(name.text()?)
-                            .ok_or_else(|| name.error("this variable is not set"))?;
-                        let sources = &variables.sources;
-                        project.size.add(0, value.len(), grant)?;
-                        match section {
-                            "secrets" => Reference::to_secret(name.name(), value, sources).into(),
-                            _ => Reference::to(name.name(), value, sources, Form::Verbatim).into(),
-                        }
+                    let origin =
+                        if path == Path::new(NULL_DEVICE) { Origin::Null } else { Origin::Real(path) };
+                    mounts.insert(
+                        target.name().to_owned(),
+                        Mount { origin, is_read_only: true, is_empty: false },
+                    );
+                    grant
+                        .get("mode")
+                        .into_iter()
+                        .for_each(|_| notes.add_idle(format!("{section}.mode of a file")));
+                    continue;
+                }
+                (_, Some(name), _) => {
+                    let variables = name.file.variables.as_ref().unwrap_or(&project.variables);
+                    let value =
+                        variables.get(name.text()?).ok_or_else(|| name.error("this variable is not set"))?;
+                    let sources = &variables.sources;
+                    project.size.add(0, value.len(), grant)?;
+                    match section {
+                        "secrets" => Reference::to_secret(name.name(), value, sources).into(),
+                        _ => Reference::to(name.name(), value, sources, Form::Verbatim).into(),
                     }
-                    (.., Some(content)) => {
-                        project.size.add(0, declared.text_of("content")?.map_or(0, str::len), grant)?;
-                        content
-                    }
-                    _ => return Err(keys::refusal(grant, &format!("external {section}"))),
-                };
+                }
+                (.., Some(content)) => {
+                    project.size.add(0, declared.text_of("content")?.map_or(0, str::len), grant)?;
+                    content
+                }
+                _ => return Err(keys::refusal(grant, &format!("external {section}"))),
+            };
             let mode = |mode: &Node| {
                 i64::from_str_radix(
                     mode.name().trim_start_matches("0o"),

@@ -240,6 +240,17 @@ fn add_names(
     }
     let hostnames =
         if service.replicas == 1 { vec![own.unwrap_or(name).to_owned()] } else { containers.clone() };
+    let is_twin = |other: &Service<'_>| {
+        other.key.name() != name
+            && other.node.get("container_name").map(Node::name) == node.get("container_name").map(Node::name)
+    };
+    if let Some((own, other)) = node
+        .get("container_name")
+        .filter(|it| !it.name().is_empty())
+        .zip(services.values().find(|it| is_twin(it)))
+    {
+        return Err(own.error(format!("`{}` has the same `container_name`", other.key.name())));
+    }
     let usual = containers.first().map(String::as_str).filter(|it| it.len() < 64);
     set(
         group,

@@ -24,6 +24,7 @@ mod reset;
 mod paths;
 mod save;
 mod shared;
+mod shm;
 mod snapshot;
 mod syncs;
 mod volumes;
@@ -99,6 +100,7 @@ pub(crate) struct Events {
     pub(crate) disk_changed: bool,
     pub(crate) disk_failed: bool,
     pub(crate) has_renamed: bool,
+    pub(crate) has_overbooked_shm: bool,
     /// The real files that were opened for the first time, with their paths for programs.
     pub(crate) opened: Vec<(String, PathBuf)>,
     /// The same for the real folders that were listed.

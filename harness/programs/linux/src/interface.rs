@@ -86,6 +86,10 @@ pub struct HostConfig {
     pub first_draws: Option<Draws>,
     /// The bytes of memory that all processes may fill.
     pub memory_limit: Option<u64>,
+    /// The bytes that fit into `/dev/shm`.
+    pub shm_size: Option<u64>,
+    /// The number of threads and zombies at which no further one can be created.
+    pub pids_limit: Option<usize>,
     /// The soft and the hard limit on descriptors with which commands start.
     pub open_files: Option<[u64; 2]>,
 }
@@ -184,6 +188,8 @@ impl Config {
                 has_channel: false,
                 first_draws: None,
                 memory_limit: None,
+                shm_size: None,
+                pids_limit: None,
                 open_files: None,
             },
         }
@@ -327,6 +333,9 @@ pub enum Notice {
     /// The processes seem to exceed that limit, but this one keeps pages that it has freed, so their use is not known.
     #[doc(hidden)]
     UnknownMemory(String),
+    /// The files in `/dev/shm` are larger than it, so a program that fills them through a mapping would get `SIGBUS`.
+    #[doc(hidden)]
+    OverbookedShm,
     /// A call has failed because a fault keeps its process from getting descriptors.
     #[doc(hidden)]
     NoDescriptor,

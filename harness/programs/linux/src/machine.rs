@@ -334,6 +334,7 @@ impl Machine {
         if let Some(failure) = events.unreadable {
             notices.push(Notice::Failed(failure));
         }
+        notices.extend(events.has_overbooked_shm.then_some(Notice::OverbookedShm));
         for name in network.take_unknown_names() {
             report.hinder(Obstacle::UnknownName(name.clone()));
             report.tell_once(name, Notice::UnknownName);

@@ -73,7 +73,8 @@ pub(crate) fn refresh(os: &mut Os, folder: Ino) {
     let path = os.fs.path_text(folder);
     let mut names = path.split('/').skip(2);
     let Some(id) = names.next().map(str::parse) else {
-        return set_folders(os, folder, &os.tasks.processes.keys().copied().collect::<Vec<_>>());
+        set_folders(os, folder, &os.tasks.processes.keys().copied().collect::<Vec<_>>());
+        return add_zombies(os);
     };
     let Some(id) = id.ok().filter(|id| os.tasks.processes.contains_key(id)) else { return };
     let is_empty = matches!(&os.fs.inode(folder).kind, Kind::Folder(it) if it.entries.is_empty());
@@ -109,7 +110,15 @@ pub(crate) fn refresh(os: &mut Os, folder: Ino) {
 /// Gives a folder one folder for each of these ids, and for no other.
 fn set_folders(os: &mut Os, folder: Ino, ids: &[Id]) {
     let has_supervisor = folder == PROC && os.tasks.first == First::Supervisor;
-    let is_gone = |id: Id| !(ids.contains(&id) || has_supervisor && id == INIT);
+    let zombies = Vec::from_iter(
+        os.tasks
+            .zombie_names
+            .keys()
+            .copied()
+            .filter(|it| folder == PROC && os.tasks.zombies.contains_key(it)),
+    );
+    let is_gone =
+        |id: Id| !(ids.contains(&id) || has_supervisor && id == INIT || zombies.binary_search(&id).is_ok());
     for (name, _) in os.fs.list(folder) {
         if str::from_utf8(&name).ok().and_then(|it| it.parse().ok()).is_some_and(is_gone) {
             os.fs.remove_built_in(folder, &name);
@@ -148,6 +157,30 @@ fn add(os: &mut Os, folder: Ino, name: &str, entry: Entry) {
     os.fs.attach(folder, name.as_bytes(), ino);
 }
 
+/// Gives each zombie of a container the files that `ps` reads.
+fn add_zombies(os: &mut Os) {
+    for (id, name) in os.tasks.zombie_names.clone() {
+        let is_new = os.fs.child(PROC, id.to_string().as_bytes()).is_none();
+        let Some(&(family, _)) = os.tasks.zombies.get(&id).filter(|_| is_new) else { continue };
+        let (folder, parent) = (os.fs.install_folder(PROC, id.to_string().as_bytes()), family.parent);
+        let ids = format!("{parent} {} {}", family.group, family.session);
+        for (file, text) in [
+            ("cmdline", String::new()),
+            ("comm", format!("{name:.15}\n")),
+            ("stat", format!("{id} ({name:.15}) Z {ids} 0 -1{}\n", " 0".repeat(44))),
+            (
+                "status",
+                format!("Name:\t{name:.15}\nState:\tZ (zombie)\nTgid:\t{id}\nPid:\t{id}\nPPid:\t{parent}\n"),
+            ),
+        ] {
+            let inode =
+                Inode::new(Kind::File(Content::Bytes(text.into())), Place::ReadOnly, 0o444, os.fs.now);
+            let ino = os.fs.add_anonymous(inode);
+            os.fs.attach(folder, file.as_bytes(), ino);
+        }
+    }
+}
+
 /// Adds the folder of a container's supervisor, which has the same descriptors and environment as its program.
 pub(crate) fn add_supervisor(os: &mut Os) {
     let folder = os.fs.install_folder(PROC, b"1");
@@ -164,6 +197,13 @@ pub(crate) fn add_supervisor(os: &mut Os) {
 /// Removes the folder of a process that has ended.
 pub(crate) fn forget(os: &mut Os, id: Id) {
     os.fs.remove_built_in(PROC, id.to_string().as_bytes());
+}
+
+/// Removes the folders of all processes, whose numbers are used again.
+pub(crate) fn forget_all(os: &mut Os) {
+    for (name, _) in os.fs.list(PROC).into_iter().filter(|(name, _)| name.iter().all(u8::is_ascii_digit)) {
+        os.fs.remove_built_in(PROC, &name);
+    }
 }
 
 impl Entry {

@@ -38,6 +38,8 @@ pub(crate) struct Tasks {
     pub(crate) processes: BTreeMap<Id, Process>,
     /// Processes that have ended, until their parents wait for them.
     pub(crate) zombies: BTreeMap<Id, (Family, Exit)>,
+    /// In a container, the names of those and of some that are gone.
+    pub(crate) zombie_names: BTreeMap<Id, String>,
     /// The writing end of the standard input of jobs.
     pub(crate) inputs: BTreeMap<Job, FileId>,
     /// How often a process has ended, stopped or continued.
@@ -196,7 +198,7 @@ impl Tasks {
         }
         let (processes, zombies, inputs) =
             (self.processes.clone(), self.zombies.clone(), self.inputs.clone());
-        Ok(Tasks { threads, processes, zombies, inputs, ..*self })
+        Ok(Tasks { threads, processes, zombies, zombie_names: self.zombie_names.clone(), inputs, ..*self })
     }
 
     pub(crate) const fn new_id(&mut self) -> Id {

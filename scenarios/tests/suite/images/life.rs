@@ -45,7 +45,8 @@ fn stacks(programs: &[&str]) -> TempDir {
         fs::copy(file.path(), folder.path().join(file.file_name())).unwrap();
     }
     let mut paths = Vec::from(
-        ["mkdir", "rmdir", "rm", "touch", "cat", "env", "test", "bash"].map(|it| format!("/usr/bin/{it}")),
+        ["mkdir", "rmdir", "rm", "touch", "cat", "env", "test", "bash", "truncate"]
+            .map(|it| format!("/usr/bin/{it}")),
     );
     paths.extend(programs.iter().map(|name| compile(&folder, name)));
     let tools = Layer::new()
@@ -223,6 +224,7 @@ fn wrong_signals_and_sizes_are_refused_with_their_place() {
     let folder = stacks(&[]);
     for (key, said) in [
         ("stop_signal: SIGQIUT", "the stop signal `SIGQIUT` does not exist"),
+        ("container_name: x }, b: { image: 'box:1', container_name: x", "the same `container_name`"),
         ("mem_limit: 12x", "a size such as `512m`"),
         ("mem_limit: 512", "at least 6 MiB"),
         ("stop_grace_period: 10", "a duration such as"),
@@ -260,4 +262,41 @@ fn a_server_must_accept_again_after_its_descriptors_were_exhausted() {
         let service = format!("  api: {{ image: 'box:1', command: server {mode}, healthcheck: {check} }}");
         timed(&folder, &service, "{ at = '10s', lasts = '5s', inject.no-descriptors.target = 'all' }", code);
     }
+}
+
+#[test]
+fn zombies_are_listed_and_count_against_the_limit() {
+    let folder = stacks(&[]);
+    let check = "{ test: '(true &); set -- /proc/[0-9]*; echo \"> $$# $$(cat /proc/3/stat /proc/4/stat)\" >/proc/1/fd/1', interval: 4s }";
+    let service =
+        |keys: &str| format!("  a: {{ image: 'box:1', command: httpd, healthcheck: {check}, {keys} }}");
+    assert!(printed(&folder, &service(""), "").last().unwrap().contains("(sh) Z 1 "));
+    assert!(run(&folder, "run drill.toml --seeds 1", 0).contains("zombies pile up in `a`"));
+    timed(&folder, &service("pids_limit: 8"), "", 1);
+    timed(&folder, &service("pids_limit: 8, init: true"), "", 0);
+}
+
+#[test]
+fn shared_memory_has_a_size() {
+    let folder = stacks(&[]);
+    let script = "for file in a b c; do printf %0400000d 0 >/dev/shm/$$file 2>&1; echo '>' $$?; done; truncate -s 99M /dev/shm/a";
+    for (size, results) in [("1m", ["0", "0", "1"]), ("0", ["0"; 3])] {
+        let service = format!("  a: {{ image: 'box:1', shm_size: {size}, command: [sh, -c, \"{script}\"] }}");
+        assert_eq!(printed(&folder, &service, ""), results);
+    }
+    assert!(run(&folder, "run drill.toml --seeds 1", 0).contains("gets SIGBUS"));
+}
+
+#[test]
+fn a_service_in_its_start_period_is_not_accused_and_a_forgotten_policy_is_named() {
+    let folder = stacks(&[]);
+    for (period, code) in [("120s", 3), ("6s", 1)] {
+        let check = format!("{{ test: 'test -e /dev/shm/up', interval: 2s, start_period: {period} }}");
+        let services = format!(
+            "  a: {{ image: 'box:1', healthcheck: {check}, command: [sh, -c, 'mkdir /once || sleep 90; touch /dev/shm/up; exec httpd'] }}\n  \
+            b: {{ image: 'box:1', command: httpd, restart: always }}"
+        );
+        timed(&folder, &services, "{ at = '10s', lasts = '1s', inject.crash.target = 'all' }", code);
+    }
+    assert!(run(&folder, "run drill.toml --seeds 1 --no-shrink", 1).contains("`a` has no `restart`"));
 }

@@ -84,6 +84,9 @@ pub(super) fn fitting(call: &mut Call<'_>, offset: u64, len: u64) -> Result<u64,
 
 /// Checks that the user of the caller may have another thread.
 pub(super) fn allow_thread(call: &mut Call<'_>) -> Result<(), Errno> {
+    if call.os.config.host.pids_limit.is_some_and(|most| call.os.tasks.count() >= most) {
+        return Err(Errno::EAGAIN);
+    }
     let (most, tasks, own) =
         (call.own_process().limits[RLIMIT_NPROC as usize][0], &call.os.tasks, call.credentials());
     let count = || {

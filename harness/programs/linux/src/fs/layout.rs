@@ -17,6 +17,7 @@ use crate::{network_files, proc};
 pub(crate) const ROOT: Ino = 1;
 pub(crate) const PROC: Ino = 2;
 pub(super) const DATA: Ino = 3;
+pub(super) const SHM: Ino = 13;
 pub(crate) const TERMINALS: Ino = 15;
 
 /// The built-in folders after the root. Their numbers follow from their order.

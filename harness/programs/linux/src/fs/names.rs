@@ -200,7 +200,7 @@ impl FileSystem {
     }
 
     /// Whether `inner` is the folder `outer`, or below it.
-    fn contains(&self, outer: Ino, inner: Ino) -> bool {
+    pub(super) fn contains(&self, outer: Ino, inner: Ino) -> bool {
         let above = |&ino: &Ino| self.parent(ino).filter(|_| ino != ROOT);
         std::iter::successors(Some(inner), above).any(|ino| ino == outer)
     }

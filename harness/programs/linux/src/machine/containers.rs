@@ -13,7 +13,8 @@ pub fn begin(machine: &mut Machine, has_supervisor: bool, host: &mut Host<'_>) {
     machine.on(host, |Machine { os, .. }| {
         tasks::kill_job(os, None);
         os.tasks.begin_namespace(has_supervisor);
-        proc::forget(os, INIT);
+        os.tasks.zombie_names.clear();
+        proc::forget_all(os);
         if has_supervisor {
             proc::add_supervisor(os);
         }
@@ -25,6 +26,12 @@ pub fn begin(machine: &mut Machine, has_supervisor: bool, host: &mut Host<'_>) {
         os.resources.exhausted.clear();
         (os.requests.are_watched, os.requests.stop) = (true, None);
     });
+}
+
+/// The number of zombies that wait for process 1.
+#[must_use]
+pub fn zombies(machine: &Machine) -> usize {
+    machine.os.tasks.zombies.values().filter(|(family, _)| family.parent == INIT).count()
 }
 
 /// The number of a signal that is written as `SIGQUIT`, `quit`, `SIGRTMIN+3` or `3`.

@@ -2,7 +2,7 @@
 
 use super::signals::{self, Info, Target};
 use super::stacks::{self, Stacks};
-use super::{Family, INIT, Id, State, futex, namespace};
+use super::{Family, INIT, Id, State, Tasks, futex, namespace};
 use crate::calls::{Pending, Wait};
 use crate::descriptors;
 use crate::interface::{Exit, Job, Notice};
@@ -42,6 +42,11 @@ pub(crate) fn end_process(os: &mut Os, id: Id, exit: Exit) {
     let Some((family, name)) = remove_process(os, id).zip(name) else { return };
     crate::debugger::note_end(os, id, exit);
     os.tasks.zombies.insert(id, (family, exit));
+    if os.tasks.first != namespace::First::Host {
+        let Tasks { zombies, zombie_names, .. } = &mut os.tasks;
+        zombie_names.retain(|other, _| zombies.contains_key(other));
+        zombie_names.insert(id, name.clone());
+    }
     if family.job == Job(id) {
         os.report.notices.push(Notice::Exited(family.job, exit));
     } else if has_crashed {

@@ -133,6 +133,15 @@ impl ProgramNode {
         matches!(self.service.stage, Stage::Running(_))
     }
 
+    /// Whether Docker would still call its health "starting".
+    pub(crate) fn may_still_start(&self, now: Time) -> bool {
+        !self.service.incarnation.was_healthy && now < self.service.incarnation.starting_until
+    }
+
+    pub(crate) fn zombies(&self) -> usize {
+        self.host.machine().map_or(0, stormglass_linux::internal::containers::zombies)
+    }
+
     /// Whether its program still has time to react to its stop signal.
     pub(crate) const fn is_stopping(&self) -> bool {
         matches!(self.service.stage, Stage::Stopping(_))
@@ -262,6 +271,7 @@ impl<S: HostSystem> Node<S> for ProgramNode {
         self.join(cx);
         (self.service.exits, self.service.restarts, self.service.backoff) = Default::default();
         self.service.is_first_start = cx.elapsed() == Time::ZERO && !cx.behaviours().retries_failed_start;
+        self.warn_of_missing_policy(cx);
         self.proceed(Action::Boot, cx);
         self.plan_changes(cx);
         self.follow_orders(cx);

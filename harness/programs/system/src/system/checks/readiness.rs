@@ -157,6 +157,7 @@ impl<S: CheckedSystem> Monitor<S> for BecomesReady {
                     has_failed = at >= since + TIME_TO_RECOVER
                         && could_notice(at, world)
                         && !node.is_stopping()
+                        && !node.may_still_start(at)
                         && !node.counts_as_ready()
                         && !node.waits_for_others();
                     format!(

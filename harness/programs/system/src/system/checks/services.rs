@@ -28,6 +28,8 @@ use crate::system::settings::group::Group;
 use crate::system::settings::layout::Layout;
 use crate::system::settings::system::SystemSettings;
 
+const MANY_ZOMBIES: usize = 5;
+
 #[derive(Clone)]
 pub(super) struct Services {
     settings: Arc<SystemSettings>,
@@ -140,6 +142,12 @@ impl Services {
         if let Some(port) = node.stalled_connection() {
             let text = format!(
                 "`{name}` still waits for a dead connection to port {port} at the end; give the connection a timeout, or add a health check that uses it"
+            );
+            Coverage::new(WARNED, 0, 1).add_to(&text, &mut self.counts);
+        }
+        if node.zombies() >= MANY_ZOMBIES {
+            let text = format!(
+                "zombies pile up in `{name}`, because its process 1 does not wait for orphans; `init: true` would"
             );
             Coverage::new(WARNED, 0, 1).add_to(&text, &mut self.counts);
         }

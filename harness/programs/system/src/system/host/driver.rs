@@ -401,6 +401,9 @@ impl HostDriver {
             Notice::Listening(_) => out.push(ProcessEvent::Listening),
             Notice::DiskFailed => out.push(ProcessEvent::DiskFailed),
             Notice::OutOfMemory(name) => out.push(ProcessEvent::OutOfMemory(name)),
+            Notice::OverbookedShm => cx.emit(Event::Warning(
+                "the files in /dev/shm are larger than its size; under Docker, a program that fills them through a mapping gets SIGBUS, so set `shm_size`".to_owned(),
+            )),
             Notice::NoDescriptor => out.push(ProcessEvent::NoDescriptor),
             Notice::UnknownMemory(program) => cx.emit(Event::Warning(format!(
                 "the limit of memory is not judged: {} may exceed it, but keeps pages that it has freed with `MADV_FREE`",

@@ -28,7 +28,8 @@ impl ProgramNode {
         let group = &settings.groups[self.group];
         let mut incarnation = self.end("its container has exited", cx);
         if self.has_started_too_early(&incarnation, cx) {
-            incarnation.shortage = Some((Excuse::MissingName, cx.elapsed()));
+            incarnation.shortage =
+                Some((incarnation.shortage.map_or(Excuse::MissingName, |it| it.0), cx.elapsed()));
         }
         let age = cx.elapsed().since(incarnation.began);
         let (all, unexplained) = if age < STABLE { self.service.exits } else { (0, 0) };

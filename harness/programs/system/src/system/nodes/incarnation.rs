@@ -30,6 +30,8 @@ pub(crate) struct Incarnation {
     pub(crate) is_ready: bool,
     /// When it last became ready, or else when it began.
     pub(crate) ready_at: Time,
+    /// The end of the start period of its health check, if the checks of recovery respect that.
+    pub(crate) starting_until: Time,
     /// Whether it has bound a port at any time.
     pub(crate) has_listened: bool,
     /// The ports on which the host listened when the program became ready.
@@ -64,6 +66,7 @@ impl Incarnation {
             role,
             is_ready: false,
             ready_at: began,
+            starting_until: Time::ZERO,
             has_listened: false,
             ports: Vec::new(),
             disk_failed: None,

@@ -1,14 +1,17 @@
 //! Starts and stops the container or program of a node.
 
 use stormglass_core::time::Duration;
+use stormglass_files::programs::Restart;
 use stormglass_linux::Exit;
 use stormglass_linux::internal::{Unanswered, awaits_syncs, containers};
 
 use super::ProgramNode;
 use super::incarnation::Incarnation;
 use super::service::{Action, Stage};
+use crate::system::host::cluster_state::ClusterState;
 use crate::system::host::context::Cx;
 use crate::system::host::event::{Event, Timer};
+use crate::system::settings::group::Group;
 
 impl ProgramNode {
     pub(super) fn proceed(&mut self, action: Action, cx: &mut Cx<'_>) {
@@ -65,6 +68,21 @@ impl ProgramNode {
 
     pub(super) fn is_like_docker(&self, cx: &Cx<'_>) -> bool {
         self.launch().container.is_like_docker(cx.behaviours())
+    }
+
+    /// A crash has ended its container, which then always starts again. If other services have a restart policy, its own was probably forgotten.
+    pub(super) fn warn_of_missing_policy(&self, cx: &mut Cx<'_>) {
+        let has_policy = |group: &Group| matches!(group.restart, Some(Restart::Always | Restart::OnFailure));
+        if self.is_like_docker(cx)
+            && !has_policy(self.group())
+            && self.member.settings.groups.iter().any(has_policy)
+        {
+            let reached = ClusterState::of(cx).reached(self.id());
+            if reached.has_started && !reached.has_finished && (reached.has_served || reached.has_listened) {
+                let name = self.group().name;
+                cx.emit(Event::Warning(format!("`{name}` has no `restart`, so Docker would leave it down after a crash or a reboot; here it starts again")));
+            }
+        }
     }
 
     /// Asks the program to stop, so that it starts again.

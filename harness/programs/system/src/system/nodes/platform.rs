@@ -33,10 +33,10 @@ impl ProgramNode {
             let is_due = !order.has_begun && self.has_turn(order, cx);
             match (order.action, self.service.stage) {
                 (_, stage) if is_over || matches!(stage, Stage::Finished | Stage::Stopped) => {
-                    self.finish_order(order, cx)
+                    self.finish_order(order, cx);
                 }
                 (Ordered::OomKill, Stage::Running(job) | Stage::Stopping(job)) => {
-                    self.kill_largest(order, job, cx)
+                    self.kill_largest(order, job, cx);
                 }
                 (Ordered::OomKill, _) => self.finish_order(order, cx),
                 (_, Stage::Running(_)) if order.has_begun => self.complete_restart(order, cx),

@@ -27,7 +27,7 @@ impl ProgramNode {
                     self.send_message(&line, cx);
                 }
                 (ProcessEvent::Line(job, _, line), _) if self.is_probe(job) => {
-                    self.service.probes.printed = line
+                    self.service.probes.printed = line;
                 }
                 (ProcessEvent::Line(_, Stream::Out, line), _) if self.port.is_some() => {
                     self.read(printable(line.as_bytes()), cx);
@@ -94,7 +94,7 @@ impl ProgramNode {
                     _ => self.stopped(Some(exit), cx),
                 },
                 (ProcessEvent::Ended(job), Stage::Stopping(own)) if job == own => {
-                    self.stopped(Some(Exit::Status(0)), cx)
+                    self.stopped(Some(Exit::Status(0)), cx);
                 }
                 (ProcessEvent::Synced(_), Stage::Rebooting) => self.finish_reboot(cx),
                 (ProcessEvent::Exited(job, exit), _) => {

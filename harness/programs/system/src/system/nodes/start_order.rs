@@ -109,6 +109,11 @@ impl ProgramNode {
             return;
         }
         self.service.probes = Probes::default();
+        if let Some(check) =
+            self.launch().health.as_ref().filter(|_| !cx.behaviours().containers_are_services)
+        {
+            self.service.incarnation.starting_until = cx.elapsed() + check.start_period;
+        }
         self.await_probe(cx);
         if !self.has_ready_pattern() && !ClusterState::of(cx).reached(self.id()).has_listened {
             cx.set_timer(Timer::Silent, if self.launch().is_test() { SILENT_CLOSURE } else { SILENT });

@@ -35,6 +35,8 @@ pub(crate) struct Container {
     pub(crate) stop_grace: Duration,
     pub(crate) memory_limit: Option<u64>,
     open_files: Option<[u64; 2]>,
+    shm_size: u64,
+    pids_limit: Option<usize>,
 }
 
 /// A health check with all its settings.
@@ -96,6 +98,8 @@ impl Container {
             names: names.collect(),
             has_init: group.is_some_and(|it| it.init),
             stop_grace: group.and_then(|it| it.stop_grace).unwrap_or(TIME_TO_STOP),
+            shm_size: group.and_then(|it| it.shm_size).unwrap_or(64 << 20),
+            pids_limit: group.and_then(|it| it.pids_limit).map(|it| it as usize),
             memory_limit: group.and_then(|it| it.memory_limit),
             open_files: group.and_then(|it| it.open_files).map(|limits| limits.map(u64::from)),
         })
@@ -209,6 +213,8 @@ impl Container {
         config.host.volumes.clone_from(&self.volumes);
         config.host.names.clone_from(&self.names);
         (config.host.memory_limit, config.host.open_files) = (self.memory_limit, self.open_files);
+        config.host.shm_size = self.is_like_docker(config.host.behaviours).then_some(self.shm_size);
+        config.host.pids_limit = self.pids_limit;
         config.host.folders.extend((self.folder != HOME).then(|| self.folder.clone()));
         // The resolver knows these names, unless containers have them.
         config.hosts.retain(|_| self.image.is_none());
