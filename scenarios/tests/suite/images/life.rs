@@ -267,7 +267,7 @@ fn a_server_must_accept_again_after_its_descriptors_were_exhausted() {
 #[test]
 fn zombies_are_listed_and_count_against_the_limit() {
     let folder = stacks(&[]);
-    let check = "{ test: '(true &); set -- /proc/[0-9]*; echo \"> $$# $$(cat /proc/3/stat /proc/4/stat)\" >/proc/1/fd/1', interval: 4s }";
+    let check = "{ test: '(true &) || exit 1; set -- /proc/[0-9]*; echo \"> $$# $$(cat /proc/3/stat /proc/4/stat)\" >/proc/1/fd/1', interval: 4s }";
     let service =
         |keys: &str| format!("  a: {{ image: 'box:1', command: httpd, healthcheck: {check}, {keys} }}");
     assert!(printed(&folder, &service(""), "").last().unwrap().contains("(sh) Z 1 "));

@@ -16,6 +16,7 @@ use super::directory::Directory;
 use super::journal::Journal;
 use super::member::Member;
 use crate::system::settings::group::Group;
+use crate::system::settings::layout::ip_of;
 use crate::system::workloads::kind::WorkloadKind;
 
 #[derive(Clone, Default)]
@@ -67,6 +68,16 @@ impl State for ClusterState {
 impl ClusterState {
     pub(crate) fn of<'c>(cx: &'c mut Cx<'_>) -> &'c mut ClusterState {
         cx.commons().state()
+    }
+
+    /// The directory of the run, without the containers whose hosts the engine has stopped.
+    pub(crate) fn directory<'c>(member: &Member, cx: &'c mut Cx<'_>) -> &'c mut Directory {
+        let stopped = std::mem::take(&mut cx.commons().stopped);
+        let directory = ClusterState::of(cx).directory.get_or_insert_with(|| Directory::new(member));
+        stopped
+            .into_iter()
+            .for_each(|index| directory.remove(ip_of(member.layout.cluster.address_at(index))));
+        directory
     }
 
     /// Changes the state, and tells all hosts.

@@ -6,8 +6,6 @@ use std::sync::Arc;
 
 use stormglass_linux::net::Running;
 
-use super::cluster_state::ClusterState;
-use super::context::Cx;
 use super::member::Member;
 use crate::system::settings::layout::ip_of;
 
@@ -24,18 +22,8 @@ pub(crate) struct Directory {
 }
 
 impl Directory {
-    /// The directory of the run, without the containers whose hosts the engine has stopped.
-    pub(crate) fn of<'c>(member: &Member, cx: &'c mut Cx<'_>) -> &'c mut Directory {
-        let stopped = std::mem::take(&mut cx.commons().stopped);
-        let directory = ClusterState::of(cx).directory.get_or_insert_with(|| Directory::new(member));
-        stopped
-            .into_iter()
-            .for_each(|index| directory.remove(ip_of(member.layout.cluster.address_at(index))));
-        directory
-    }
-
     /// Compose connects the containers that wait for no other one before any of their programs is far enough to look up a name.
-    fn new(member: &Member) -> Directory {
+    pub(super) fn new(member: &Member) -> Directory {
         let groups = member.settings.groups.iter().enumerate();
         let first = groups.filter(|(_, group)| group.depends_on.is_empty());
         let hosts =

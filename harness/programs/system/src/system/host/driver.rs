@@ -22,7 +22,6 @@ use stormglass_linux::{Exit, Host, Job, Machine, Notice, Stream};
 
 use super::cluster_state::{ClusterState, wake_all};
 use super::context::Cx;
-use super::directory::Directory;
 use super::errors::{not_written, with_cure};
 use super::event::{Event, Message, Timer};
 use super::journal::Entry;
@@ -187,7 +186,8 @@ impl HostDriver {
             launch.container.has_shared_volumes().then(|| std::mem::take(&mut ClusterState::of(cx).files));
         let has_shared = shared.is_some();
         let reached = (self.machine.is_none() && launch.has_coverage).then(|| cx.inside().cloned()).flatten();
-        let running = member.is_on_bridge(behaviours).then(|| Directory::of(member, cx).running().clone());
+        let running =
+            member.is_on_bridge(behaviours).then(|| ClusterState::directory(member, cx).running().clone());
         let step = cx.change_disk(|disk| {
             let host = &mut Host { elapsed, wall, draws, disk };
             let boots = self.machine.is_none();

@@ -7,8 +7,8 @@ use stormglass_linux::internal::{flows, has_missed_name, stalled_connections};
 
 use super::ProgramNode;
 use super::incarnation::Incarnation;
+use crate::system::host::cluster_state::ClusterState;
 use crate::system::host::context::Cx;
-use crate::system::host::directory::Directory;
 use crate::system::host::event::Event;
 use crate::system::settings::layout::ip_of;
 
@@ -18,7 +18,7 @@ impl ProgramNode {
         if !self.member.is_on_bridge(cx.behaviours()) {
             return;
         }
-        let (host, directory) = (ip_of(self.member.address), Directory::of(&self.member, cx));
+        let (host, directory) = (ip_of(self.member.address), ClusterState::directory(&self.member, cx));
         let is_moved = is_moved && self.group().addresses.is_empty();
         if is_moved {
             directory.give_address(host, &self.member);
@@ -53,7 +53,7 @@ impl ProgramNode {
     /// The container has ended.
     pub(super) fn detach(&self, cx: &mut Cx<'_>) {
         if self.member.is_on_bridge(cx.behaviours()) {
-            Directory::of(&self.member, cx).remove(ip_of(self.member.address));
+            ClusterState::directory(&self.member, cx).remove(ip_of(self.member.address));
         }
     }
 }
