@@ -51,7 +51,10 @@ impl Definition for BadLookups {
         let rate = if draws.below(3) == 0 { half() } else { every() };
         match draws.below(3) {
             0 => BadLookups { rate, ..BadLookups::failing(target) },
-            _ => BadLookups { rate, ..BadLookups::slow(target, log_uniform_span(draws, ms(200), longest).rounded()) },
+            _ => BadLookups {
+                rate,
+                ..BadLookups::slow(target, log_uniform_span(draws, ms(200), longest).rounded())
+            },
         }
     }
 

@@ -44,9 +44,11 @@ const fn timeout() -> Duration {
 impl Definition for Forget {
     const NAME: &str = "forget";
     const FAMILY: Family = Family::Network;
-    const ABOUT: &str = "idle connections are silently forgotten, and their packets vanish from then on; for programs";
+    const ABOUT: &str =
+        "idle connections are silently forgotten, and their packets vanish from then on; for programs";
     const EXAMPLE: &str = r#"{ forget = { from = "one", to = "all", idle = "1s", timeout = "350s" } }"#;
-    const NEEDS: Option<&str> = Some("it needs an idle TCP connection between two nodes that no keepalive protects");
+    const NEEDS: Option<&str> =
+        Some("it needs an idle TCP connection between two nodes that no keepalive protects");
     const NEEDS_PROGRAMS: Option<&str> = Some("its messages have no connection that could be forgotten");
     const ON_CLIENTS: bool = false;
     const IS_OF_PLATFORM: bool = true;

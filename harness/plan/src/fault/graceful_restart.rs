@@ -32,7 +32,9 @@ impl Definition for GracefulRestart {
     const HARMS: &[Harm] = &[Harm::StopsGracefully];
 
     fn draw(_: &DrawContext, draws: &mut Draws) -> Self {
-        GracefulRestart { target: weighted(draws, &[(3, Target::One), (1, Target::Leader), (1, Target::All)]).clone() }
+        GracefulRestart {
+            target: weighted(draws, &[(3, Target::One), (1, Target::Leader), (1, Target::All)]).clone(),
+        }
     }
 
     fn impact(&self, _: LongestLatency<'_>) -> Impact {

@@ -31,7 +31,9 @@ impl Definition for NewAddress {
     const HARMS: &[Harm] = &[Harm::StopsGracefully];
 
     fn draw(_: &DrawContext, draws: &mut Draws) -> Self {
-        NewAddress { target: weighted(draws, &[(3, Target::One), (1, Target::Leader), (1, Target::All)]).clone() }
+        NewAddress {
+            target: weighted(draws, &[(3, Target::One), (1, Target::Leader), (1, Target::All)]).clone(),
+        }
     }
 
     fn simpler(&self) -> Vec<OpenFault> {

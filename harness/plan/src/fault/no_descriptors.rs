@@ -31,7 +31,9 @@ impl Definition for NoDescriptors {
     const IS_OF_PLATFORM: bool = true;
 
     fn draw(_: &DrawContext, draws: &mut Draws) -> Self {
-        NoDescriptors { target: weighted(draws, &[(3, Target::One), (1, Target::Leader), (1, Target::All)]).clone() }
+        NoDescriptors {
+            target: weighted(draws, &[(3, Target::One), (1, Target::Leader), (1, Target::All)]).clone(),
+        }
     }
 
     fn impact(&self, _: LongestLatency<'_>) -> Impact {

@@ -53,7 +53,8 @@ impl OpenFault {
 }
 
 fn can_be_limited(fault: &OpenFault) -> bool {
-    fault.kind().family() == Family::Network && !matches!(fault, OpenFault::Reset(_) | OpenFault::Forget(_) | OpenFault::Only(_))
+    fault.kind().family() == Family::Network
+        && !matches!(fault, OpenFault::Reset(_) | OpenFault::Forget(_) | OpenFault::Only(_))
 }
 
 impl Definition for Only {
