@@ -37,6 +37,7 @@ pub(crate) use names::RESOLVER;
 pub(crate) use options::{Key, Options, PASS_CREDENTIALS};
 pub use packet::Packet;
 pub(crate) use sysctls::Sysctl;
+#[doc(hidden)]
 pub use sysctls::Sysctls;
 pub(crate) use wire::{Interface, InterfaceAddress};
 
