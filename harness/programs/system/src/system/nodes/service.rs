@@ -8,7 +8,7 @@
 //!                 └──────────────────────────────────────────────────────────────────────────┘
 //! ```
 //!
-//! The state has nothing of the host. `life.rs` starts and stops a container, `exits.rs` decides what follows an exit, and `platform.rs`
+//! The machine is not part of this state, but the set-up and the reboot of its host are stages. `life.rs` starts and stops a container, `exits.rs` decides what follows an exit, and `platform.rs`
 //! follows the orders of faults.
 
 use std::io;

@@ -51,8 +51,8 @@ pub fn remove(names: &[String], out: &mut dyn Write) -> io::Result<()> {
         let found = packages::entry(&cache, name).or_else(|| store::entry(&cache.join(IMAGES), name));
         // An earlier release has stored the names of images in a form that only the list has.
         let found = found.or_else(|| Some(items(&cache).find(|item| item.names.contains(name))?.folder));
-        let cure = "`stormglass unpack --list` shows the names that it has";
-        found.ok_or_else(|| io::Error::other(format!("the cache has no `{name}`; {cure}")))
+        let remedy = "`stormglass unpack --list` shows the names that it has";
+        found.ok_or_else(|| io::Error::other(format!("the cache has no `{name}`; {remedy}")))
     };
     let entries = names.iter().map(entry).collect::<io::Result<Vec<_>>>()?;
     discard(&cache, &|item| entries.contains(&item.folder), out)

@@ -29,8 +29,9 @@ impl Work {
         }
         let created = create(&self.parent).map_err(|error| match is_read_only(&error) {
             true => {
-                let cure = "run `stormglass unpack` as a user that may write it, or set STORMGLASS_PACKAGES";
-                io::Error::new(error.kind(), format!("{} is read-only; {cure}", self.parent.display()))
+                let remedy =
+                    "run `stormglass unpack` as a user that may write it, or set STORMGLASS_PACKAGES";
+                io::Error::new(error.kind(), format!("{} is read-only; {remedy}", self.parent.display()))
             }
             false => error,
         })?;

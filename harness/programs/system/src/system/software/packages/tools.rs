@@ -15,13 +15,13 @@ const LAST_LINES: usize = 12;
 /// How long an interrupted program may take to remove its own files.
 const GRACE: Duration = Duration::from_secs(2);
 
-/// Runs a command to its end, and returns its output. `cure` says what to do if the program is missing.
-pub(crate) fn run(command: &mut Command, cure: &str) -> io::Result<String> {
+/// Runs a command to its end, and returns its output. `remedy` says what to do if the program is missing.
+pub(crate) fn run(command: &mut Command, remedy: &str) -> io::Result<String> {
     let program = command.get_program().display().to_string();
     check_interruption()?;
     let child = command.stdin(Stdio::null()).stdout(Stdio::piped()).stderr(Stdio::piped()).spawn().map_err(
         |error| match error.kind() {
-            io::ErrorKind::NotFound => io::Error::other(format!("`{program}` is not in PATH; {cure}")),
+            io::ErrorKind::NotFound => io::Error::other(format!("`{program}` is not in PATH; {remedy}")),
             _ => io::Error::other(format!("`{program}` cannot start: {error}")),
         },
     )?;
