@@ -118,7 +118,8 @@ impl Status {
         }
         let left: u64 = self.sweeps.iter().map(|sweep| sweep.seeds - sweep.done).sum();
         let speed: f64 = self.machines.values().map(Machine::speed).sum();
-        if left > 0 && speed > 0.0 {
+        // The seeds of several scenarios can differ a thousand times in cost, so one speed predicts nothing.
+        if left > 0 && speed > 0.0 && self.sweeps.len() == 1 {
             let time = long_time(Duration::from_secs_f64((left as f64 / speed).min(1e12)));
             page = page + "\n\n" + &format!("{left} seeds left: about {time} if these machines continue");
         }
@@ -144,10 +145,12 @@ mod tests {
             "nothing is done"
         );
         folder.publish(0, &(5..15), &result(2)).unwrap();
-        let status = Status::read(&folder).unwrap();
+        let mut status = Status::read(&folder).unwrap();
         assert_eq!((status.sweeps[0].summary.skipped, status.machines["n1"].speed()), (15, 20.0));
+        assert!(!status.page().contains("seeds left"), "the speed of the other scenario is not known");
+        status.sweeps.truncate(1);
         let page = status.page();
-        assert!(page.contains("27 seeds left: about 1 s if"), "{page}");
+        assert!(page.contains("15 seeds left: about 0 s if"), "{page}");
     }
 
     /// As in `run`, seeds after the one that found the planted bug do not count. Which range was finished first does not matter.

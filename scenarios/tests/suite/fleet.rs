@@ -64,7 +64,10 @@ fn the_status_of_a_released_folder_stays_the_same() {
     for folder in RELEASED {
         let (status, notes, code) = read_released(folder, &["status"]);
         let expected = released(folder, "status.txt").replace("violated  unknown\n", "violated  undecided\n");
-        assert_eq!((status, code), (expected, Some(0)));
+        // Releases estimated the time left as if the seeds of all scenarios cost the same.
+        let expected =
+            String::from_iter(expected.split_inclusive('\n').filter(|it| !it.contains("seeds left")));
+        assert_eq!((status.trim_end(), code), (expected.trim_end(), Some(0)));
         assert!(notes.contains("this is another build"), "{notes}");
     }
 }
