@@ -37,6 +37,8 @@ struct Message {
     receives: Vec<OperationId>,
     /// Those that have not certainly failed.
     acks: Vec<OperationId>,
+    /// Whether an ack may have removed it. After a failed one, a client may acknowledge the same messages with its next one.
+    may_be_acked: bool,
 }
 
 fn messages(history: &AnyHistory) -> BTreeMap<u64, Message> {
@@ -48,13 +50,12 @@ fn messages(history: &AnyHistory) -> BTreeMap<u64, Message> {
                 values.iter().for_each(|&value| all.entry(value).or_default().receives.push(id));
                 held.insert(one.client, values);
             }
-            (Operation::Ack, outcome, returned) => {
-                let own = held
-                    .remove(&one.client)
-                    .filter(|_| !matches!(outcome, Outcome::Fail(_)))
-                    .unwrap_or_default();
+            (Operation::Ack, Outcome::Fail(_), _) => {}
+            (Operation::Ack, _, returned) => {
+                let own = held.remove(&one.client).unwrap_or_default();
                 let values = if let Some(Returned::Elements(values)) = returned { values } else { own };
                 values.iter().for_each(|&value| all.entry(value).or_default().acks.push(id));
+                own.iter().chain(values).for_each(|&value| all.entry(value).or_default().may_be_acked = true);
             }
             _ => _ = held.remove(&one.client),
         }
@@ -133,7 +134,7 @@ pub(super) fn redelivery(run: &WholeRun<'_, impl CheckedSystem>) -> Judgement {
     };
     let messages = messages(run.history);
     let repeated = messages.values().filter(|message| message.receives.len() > 1).count();
-    let unacknowledged = messages.into_iter().filter(|(_, message)| message.acks.is_empty());
+    let unacknowledged = messages.into_iter().filter(|(_, message)| !message.may_be_acked);
     let owed = unacknowledged
         .filter_map(|(value, message)| Some((value, message.receives.last().copied().filter(is_early)?)));
     // A server may wait for as long as the client holds the message, and gets the settle phase after that.
@@ -151,7 +152,7 @@ pub(super) fn redelivery(run: &WholeRun<'_, impl CheckedSystem>) -> Judgement {
 }
 
 pub(super) fn deliveries(history: &AnyHistory, is_exactly_once: bool) -> Verdict {
-    for (value, Message { enqueue, receives, acks }) in messages(history) {
+    for (value, Message { enqueue, receives, acks, .. }) in messages(history) {
         let Some(&first) = receives.first() else { continue };
         let may_happen = |&id: &OperationId| {
             let one = history.operation(id);
@@ -236,4 +237,29 @@ pub(super) fn order(history: &AnyHistory) -> Verdict {
         }
     }
     Verdict::Ok
+}
+
+#[cfg(test)]
+mod tests {
+    use stormglass_core::id::ProcessId;
+
+    use super::*;
+
+    #[test]
+    fn the_ack_after_a_failed_one_may_remove_the_messages_but_confirms_nothing() {
+        let ok = |values: &[u64]| {
+            Outcome::Ok(Answer { returned: Returned::Elements(values.to_vec()), node: None })
+        };
+        let mut history = AnyHistory::new();
+        for (op, outcome, may_be_acked) in [
+            (Operation::Receive, ok(&[7]), false),
+            (Operation::Ack, Outcome::Fail("refused".into()), false),
+            (Operation::Ack, ok(&[]), true),
+        ] {
+            let id = history.invoke(ProcessId(0), ClientId(0), op, Time::ZERO);
+            history.complete(id, outcome, None, Time::ZERO);
+            let message = &messages(&history)[&7];
+            assert_eq!((message.may_be_acked, message.acks.len()), (may_be_acked, 0));
+        }
+    }
 }
