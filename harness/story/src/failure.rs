@@ -216,7 +216,7 @@ fn more(page: &mut String, failure: &Failure<'_>) {
         line(page, "page", html);
     }
     if let Some(keep) = failure.keep {
-        line(page, "keep", &format!("{keep}   → runs first from now on"));
+        line(page, "keep", &format!("{keep}   → your tests and `run --kept` then check it"));
     }
 }
 
