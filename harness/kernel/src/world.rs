@@ -354,7 +354,10 @@ impl<S: System> World<S> {
         self.faults.add_figures(&mut figures);
         let (injected_faults, beyond_budget) = self.faults.0.into_all();
         let trace = self.trace.map(|mut trace| into_trace(trace.take_events()));
-        self.ledger.role_changes.count(&self.system.configured_roles(), &injected_faults, &mut figures);
+        // A single node has nobody to fail over to.
+        if self.hosts.nodes().len() > 1 {
+            self.ledger.role_changes.count(&self.system.configured_roles(), &injected_faults, &mut figures);
+        }
         let run = self.ledger.into_run(self.schedule.now());
         self.hosts.end(self.schedule.now());
         Run { figures, verdicts, injected_faults, beyond_budget, recovery, trace, ..run }
