@@ -119,6 +119,12 @@ impl Connections {
         Passage { begins, treatment }
     }
 
+    /// The name of the request whose caller has kept its connection open, although this fault keeps it silent.
+    pub(crate) fn awaited_request(&self, fault: usize) -> Option<&str> {
+        let silent = self.open.values().find(|it| it.taken == Some((fault, State::Silent)))?;
+        (!silent.has_ended[0] && !silent.request.is_empty()).then_some(&silent.request)
+    }
+
     /// A fault ends. Returns whether it has kept a connection silent, which is now broken.
     pub(crate) fn end_fault(&mut self, fault: usize) -> bool {
         self.waiting.retain(|(own, ..)| *own != fault);
@@ -141,7 +147,7 @@ impl Connection {
     /// Returns the point if the segment has the first new bytes of a request or of an answer. A greeting of a server is no answer.
     fn follow(&mut self, is_of_callee: bool, segment: Segment<'_>) -> Option<NodeEvent> {
         let side = usize::from(is_of_callee);
-        self.has_ended[side] |= segment == Segment::Ends;
+        self.has_ended[side] |= matches!(segment, Segment::Ends | Segment::Resets);
         let Segment::Data(position, bytes) = segment else { return None };
         let (known, end) = (self.sent[side], position + bytes.len() as u64);
         self.sent[side] = known.max(end);

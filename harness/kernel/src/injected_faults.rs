@@ -2,9 +2,11 @@
 
 use std::sync::Arc;
 
+use stormglass_core::coverage::Coverage;
 use stormglass_core::excuse::Disturbance;
 use stormglass_core::figure::Figure;
 use stormglass_core::id::NodeId;
+use stormglass_core::internal::WARNED;
 use stormglass_core::random::CausalId;
 use stormglass_core::sorted::SortedSet;
 use stormglass_core::time::{Duration, Time};
@@ -36,6 +38,8 @@ pub(crate) struct InjectedFaults {
     pub(crate) script: Option<Box<ScriptState>>,
     /// The faults that must no longer begin, because the script has ended them.
     pub(crate) withdrawn: SortedSet<usize>,
+    /// The requests whose callers were more patient than a fault that the search has tried, and how long that lasted.
+    pub(crate) outwaited: Vec<(String, Duration)>,
 }
 
 /// A thread of a program that was preempted.
@@ -59,6 +63,7 @@ impl InjectedFaults {
             active: vec![None; plan.faults.len()],
             script: ScriptState::of(plan),
             withdrawn: SortedSet::new(),
+            outwaited: Vec::new(),
             injected: Vec::new(),
             waiting: Vec::new(),
             cancelled: false,
@@ -100,6 +105,14 @@ impl InjectedFaults {
 
     pub(crate) fn add_figures(&self, figures: &mut Vec<Figure>) {
         self.script.iter().for_each(|script| script.count_effects(&self.injected, figures));
+        for (request, span) in &self.outwaited {
+            let warning = format!(
+                "the caller of `{request}` still waited after {} without an answer, so no try reached its timeout; if it has one, add it to \
+                 `nemesis.timers`",
+                span.rounded()
+            );
+            Coverage::new(WARNED, 0, 1).add_to(&warning, figures);
+        }
     }
 
     pub(crate) fn into_all(self) -> (Vec<InjectedFault>, Option<BudgetExceeded>) {

@@ -5,7 +5,7 @@ use stormglass_core::random::mix;
 use stormglass_core::sorted::SortedMap;
 use stormglass_core::system::Role;
 use stormglass_core::time::{Duration, Time};
-use stormglass_plan::internal::classes::{Class, ClassKind, Sighting};
+use stormglass_plan::internal::classes::{Block, Class, ClassKind, POINTS_IN_BLOCK, Sighting};
 use stormglass_plan::trigger::NodeEvent;
 
 /// Later classes are left out.
@@ -49,7 +49,14 @@ impl Listing {
         Listing { from, ..Listing::default() }
     }
 
-    pub(crate) fn add(&mut self, seen: Seen<'_>, at: Time) {
+    /// A block of the script ends.
+    pub(crate) fn end_block(&mut self, number: u64, now: Time) {
+        let blocks = self.classes.iter_mut().filter_map(|class| class.block.as_mut());
+        blocks.filter(|block| block.number == number).for_each(|block| block.end = block.end.min(now));
+    }
+
+    /// Each block of a script has classes of its own.
+    pub(crate) fn add(&mut self, seen: Seen<'_>, at: Time, block: Option<u64>) {
         let Seen { kind, name, host, role, peer, is_unsynced, detail, number } = seen;
         let code = match kind {
             ClassKind::Event(event) => event as u8,
@@ -71,15 +78,21 @@ impl Listing {
         let texts = [name, role.map_or("", |it| it.0), peer.and_then(|it| it.1).map_or("", |it| it.0)];
         let key =
             texts.into_iter().fold(mix(detail, u64::from(code) * 2 + u64::from(is_unsynced)), with_text);
+        let key = block.map_or(key, |block| mix(key, block));
         if !self.indexes.contains_key(&key) && self.classes.len() < MOST_CLASSES {
             self.indexes.insert(key, self.classes.len());
             let (name, sightings) = (name.to_owned(), Vec::new());
-            self.classes.push(Class { key, kind, name, role, is_unsynced, count: 0, sightings });
+            let block = block.map(|number| Block { number, end: Time::MAX });
+            self.classes.push(Class { key, kind, name, role, is_unsynced, count: 0, sightings, block });
         }
         if let Some(&index) = self.indexes.get(&key) {
             let class = &mut self.classes[index];
             class.count += 1;
-            class.sightings.extend(class.count.is_power_of_two().then_some(sighting));
+            let is_kept = match block {
+                Some(_) => class.sightings.len() < POINTS_IN_BLOCK,
+                None => class.count.is_power_of_two(),
+            };
+            class.sightings.extend(is_kept.then_some(sighting));
         }
     }
 }

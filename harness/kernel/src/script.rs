@@ -5,6 +5,7 @@ use std::sync::Arc;
 use stormglass_core::coverage::Coverage;
 use stormglass_core::figure::Figure;
 use stormglass_core::internal::WARNED;
+use stormglass_core::random::CausalId;
 use stormglass_core::sorted::SortedMap;
 use stormglass_core::time::{Duration, Time};
 use stormglass_plan::engine::InjectedFault;
@@ -22,6 +23,10 @@ pub(crate) struct ScriptState {
     /// Whether the system is called at a [`STEP_MARK`], and not after an event.
     pub(crate) is_at_mark: bool,
     pub(crate) begun: Vec<Begun>,
+    /// How many blocks it has begun.
+    pub(crate) blocks: u64,
+    /// The tried faults that were due before their block began, by their indexes in the plan.
+    pub(crate) early: Vec<(usize, CausalId)>,
     /// How much of the drawn storm it has used.
     pub(crate) stormed: Duration,
     /// How many points it has waited for.
@@ -47,8 +52,8 @@ pub(crate) struct Begun {
     /// When it ends by itself, if it is a storm.
     pub(crate) until: Option<Time>,
     pub(crate) has_ended: bool,
-    /// Whether it is a block in which the search tries each fault.
-    pub(crate) is_block: bool,
+    /// If it is a block in which the search tries each fault: the number of earlier blocks.
+    pub(crate) block: Option<u64>,
 }
 
 impl ScriptState {
@@ -60,21 +65,25 @@ impl ScriptState {
             phase: Phase::Waiting,
             is_at_mark: false,
             begun: Vec::new(),
+            blocks: 0,
+            early: Vec::new(),
             stormed: Duration::ZERO,
             watches: 0,
             last_id: (Time::ZERO, 0),
         }))
     }
 
-    pub(crate) fn is_in_block(&self) -> bool {
-        self.phase == Phase::Running && self.begun.iter().any(|it| it.is_block && !it.has_ended)
+    /// The latest block that has not ended.
+    pub(crate) fn open_block(&self) -> Option<u64> {
+        let mut open = self.begun.iter().rev().filter(|it| self.phase == Phase::Running && !it.has_ended);
+        open.find_map(|it| it.block)
     }
 
     /// Makes a sweep warn about each fault and storm that has an effect in none of its runs.
     pub(crate) fn count_effects(&self, injected: &[InjectedFault], figures: &mut Vec<Figure>) {
         let mut felt = SortedMap::<&str, bool>::new();
-        figures.extend(self.begun.iter().find(|it| it.is_block).map(|_| Figure::keyed(HAS_BLOCK, 1.0)));
-        for Begun { name, faults, .. } in self.begun.iter().filter(|it| !it.is_block) {
+        figures.extend((self.blocks > 0).then(|| Figure::keyed(HAS_BLOCK, 1.0)));
+        for Begun { name, faults, .. } in self.begun.iter().filter(|it| it.block.is_none()) {
             *felt.entry(name).or_default() |=
                 injected.iter().any(|it| !it.effect.is_none() && faults.contains(&it.fault));
         }

@@ -110,8 +110,8 @@ pub struct OpenNemesis {
     /// for scenarios with `[availability]` or `[alerts]`.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub shapes: Option<Vec<Shape>>,
-    /// The timeouts and periods of the system, which the durations of faults follow in dense and long storms. Default: all durations among
-    /// its settings, and the limits with which programs wait.
+    /// The timeouts and periods of the system, which the durations of faults follow in dense and long storms. The search loses and delays
+    /// requests for longer than these. Default: all durations among its settings, and the limits with which programs wait.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub timers: Option<Vec<Duration>>,
     /// Whether the workload keeps its rate and its mix in all shapes. Default: only if a check measures how long clients wait, because

@@ -81,7 +81,10 @@ fn unknown_field(path: &str, found: &str, known: &[&str]) -> Problem {
 fn kind_of_variants(known: &[&str]) -> (&'static str, Option<&'static str>) {
     match known.first() {
         Some(&"partition") => ("fault", None),
-        Some(&"all") => ("target", Some(", a node such as `n3`, or a list of nodes")),
+        Some(&"all") => (
+            "target",
+            Some(", a node such as `n3`, a list of nodes, or `{ role = \"NAME\" }` for a role or a service"),
+        ),
         Some(&"kv") => ("workload", None),
         Some(&"constant") => ("distribution", None),
         _ => ("value", None),

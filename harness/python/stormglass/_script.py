@@ -132,7 +132,7 @@ class Script:
         self._steps.take("storm", _span(seconds))
 
     def each_fault(self) -> Fault:
-        """Begins a block. The test then also runs once for each fault at each class of points in the block, with that one fault."""
+        """Begins a block. The test then also runs once for each fault at each point in the block, with that one fault."""
         return self._begin(Fault, ["each-fault"], None, None)
 
     def change_disk(self, host: str, *command: str) -> str:

@@ -9,7 +9,7 @@ mod objectives;
 mod table;
 
 use serde::Serialize;
-use stormglass_core::internal::evidence::{Evidence, Topic};
+use stormglass_core::internal::evidence::{EACH_CLIENT, Evidence, Finding, Topic};
 use stormglass_explore::internal::{FAILOVER, REQUESTS};
 use stormglass_plan::scenario::{Expect, Scenario};
 
@@ -38,12 +38,19 @@ impl Claims {
         for (it, counts) in evidence() {
             claims.entry(it.topic, it.claim).add(it, counts);
         }
+        let unserved = evidence().find(|(it, _)| (it.claim, it.finding) == (EACH_CLIENT, Finding::Lacking));
+        claims.add_unserved(unserved.map_or(0, |(_, counts)| counts.samples));
         claims.add_checked(&checked, Some(scenario));
         objectives::add_figures(&mut claims, scenario, tally);
         faults::add_effects(&mut claims, scenario, tally);
+        faults::add_blocks(&mut claims, scenario, tally);
         faults::add_failover(&mut claims, scenario, &checked);
         checks::add_exemptions(&mut claims, scenario, tally, &checked);
         claims.add_reach(scenario, &Reached::of(scenario, tally));
+        // The requests of a script are in no history.
+        if faults::has_script(scenario) {
+            claims.0.retain(|it| (it.topic, &it.name[..]) != (Topic::Run, REQUESTS) || !it.is_unjudged());
+        }
         claims.add_runs(tally);
         claims.0.sort_by_key(|claim| claim.topic);
         claims
@@ -136,6 +143,19 @@ impl Claims {
     fn add_checked(&mut self, checked: &Checked, scenario: Option<&Scenario>) {
         faults::add_written(self, checked, scenario.is_some_and(|it| it.nemesis.is_none()));
         checks::add(self, checked, scenario);
+    }
+
+    /// A few runs in which all clients came back must not hide that most runs ended with one that did not.
+    fn add_unserved(&mut self, runs: u64) {
+        let judged = self.find(Topic::Recovery, EACH_CLIENT).and_then(|it| it.judged.first());
+        if let Some(served) = judged.map(|it| it.count).filter(|&served| served < runs) {
+            let sentence = format!(
+                "{runs} of {} runs ended before each client was served again, and too early to call that a failure; lengthen \
+                 `phases.settle` or `phases.finish`",
+                runs + served
+            );
+            self.entry(Topic::Recovery, EACH_CLIENT).doubt(Weight::Expected, sentence);
+        }
     }
 
     fn add_reach(&mut self, scenario: &Scenario, reached: &Reached) {

@@ -46,6 +46,21 @@ fn an_objective_that_nothing_has_tested_is_undecided() {
 }
 
 #[test]
+fn a_single_node_is_not_asked_for_a_failover() {
+    let report = run("raft/storm --seeds 1 --set nemesis.profile=calm --set cluster.nodes=1", 0);
+    assert!(!report.contains("no failover"), "{report}");
+}
+
+#[test]
+fn a_few_runs_that_serve_every_client_do_not_hide_the_others() {
+    let early = format!("{INPUTS}/claims/early.toml --seeds 8");
+    let report = run(&early, 0);
+    assert!(report.contains("6 of 8 runs ended before each client was served again"), "{report}");
+    assert!(report.contains("NOT fully checked"), "{report}");
+    assert!(!run(&format!("{early} --set phases.finish=1s"), 0).contains("NOT fully checked"));
+}
+
+#[test]
 fn clients_behind_a_cut_have_a_recovery_time() {
     for clients in [2, 0] {
         let report = run(&format!("{INPUTS}/claims/cut.toml --set topology.regions[1].clients={clients}"), 3);

@@ -8,6 +8,8 @@ mod alerts;
 mod authoring;
 mod blame;
 #[cfg(all(target_os = "linux", target_arch = "x86_64"))]
+mod blocks_of_programs;
+#[cfg(all(target_os = "linux", target_arch = "x86_64"))]
 mod boots;
 mod bounds;
 mod built;

@@ -4,6 +4,9 @@ use serde::Serialize;
 
 use crate::figure::{Figure, Key};
 
+/// The claim that every client is served after the faults. Its cases are runs.
+pub const EACH_CLIENT: &str = "each client after the faults";
+
 /// What a claim is about. Reports list claims in this order.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize)]
 #[serde(rename_all = "kebab-case")]

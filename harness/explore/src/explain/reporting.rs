@@ -32,7 +32,7 @@ const STUCK_THREADS: usize = 4;
 
 impl Repeatable for Trial {
     fn seed(&self) -> Seed {
-        self.setup.tried.unwrap_or(self.plan.seed)
+        self.own_seed()
     }
 
     fn repeats(&self) -> bool {

@@ -33,7 +33,7 @@ pub(crate) fn record(trial: &Trial, judged: &mut JudgedRun, is_accepted: bool) {
     objectives::record(trial, judged, &incidents, &mut figures);
     if let Some(streams) = streams {
         let is_steady = trial.setup.written.has_steady_workload;
-        let failure = failure_of(&[RECOVERS.name, EVERY_KIND], verdicts).map(|it| (it, trial.plan.seed.0));
+        let failure = failure_of(&[RECOVERS.name, EVERY_KIND], verdicts).map(|it| (it, trial.own_seed().0));
         streams.add_evidence(&|check| trial.is_enabled(check), is_steady, failure, &mut figures);
     }
     if let Some(unread) = meaning_of_unread_keys(trial, judged) {
@@ -43,7 +43,7 @@ pub(crate) fn record(trial: &Trial, judged: &mut JudgedRun, is_accepted: bool) {
     count_missed_crashes(trial, run, &mut figures);
     for violation in verdicts.iter().filter_map(Verdict::violation).filter(|it| it.check == ASSERTIONS) {
         if let Some(rule) = ViolationDetails::of(violation, &run.figures).rule {
-            Topic::Assertion.claim(&rule, &mut figures).add(Finding::Violated, trial.plan.seed.0, "");
+            Topic::Assertion.claim(&rule, &mut figures).add(Finding::Violated, trial.own_seed().0, "");
         }
     }
     for weakness in &trial.setup.written.weaknesses {
@@ -85,7 +85,7 @@ fn count_services(trial: &Trial, judged: &mut JudgedRun, figures: &mut Vec<Figur
         let others = if of == SERVICE_JOBS { "jobs not finished" } else { "members not ready at the end" };
         match (counted, failure) {
             (Counted::Judged, _) => claim.judged(count, of),
-            (Counted::Excused, Some(failure)) => claim.add(failure, trial.plan.seed.0, ""),
+            (Counted::Excused, Some(failure)) => claim.add(failure, trial.own_seed().0, ""),
             (Counted::Excused, None) if is_claimed => claim.lacking(count, others),
             (Counted::Excused, None) => claim.exempt(count, others),
         };

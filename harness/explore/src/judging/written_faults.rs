@@ -4,6 +4,8 @@ use stormglass_core::coverage::Coverage;
 use stormglass_core::figure::Figure;
 use stormglass_core::sorted::SortedMap;
 use stormglass_plan::engine::InjectedFault;
+use stormglass_plan::internal::script::is_tried;
+use stormglass_plan::kind::OpenKind;
 use stormglass_plan::plan::OpenPlan;
 
 use crate::report::TARGETS;
@@ -12,15 +14,15 @@ use crate::report::TARGETS;
 pub(crate) fn count_targets(plan: &OpenPlan, injected: &[InjectedFault], figures: &mut Vec<Figure>) {
     let none = Coverage::new(TARGETS, 0, 0);
     let mut targets: SortedMap<u64, Coverage> =
-        plan.faults.iter().filter_map(|fault| Some((fault.timed()?, none))).collect();
+        plan.faults.iter().filter(|it| !is_tried(it.id)).filter_map(|it| Some((it.timed()?, none))).collect();
     for injected in injected {
         let Some(counts) = plan.faults[injected.fault].timed().and_then(|index| targets.get_mut(&index))
         else {
             continue;
         };
-        // A port or a kind of message that never occurred is a target that was missed, perhaps because its name is mistyped.
+        // A port, a request or a kind of message that never occurred is a target that was missed, perhaps because its name is mistyped.
         let fault = &plan.faults[injected.fault].inject;
-        if fault.unlimited() != fault && injected.effect.is_none() {
+        if (fault.unlimited() != fault || fault.kind() == OpenKind::Exchange) && injected.effect.is_none() {
             continue;
         }
         // A region may have only clients, and these are not listed.

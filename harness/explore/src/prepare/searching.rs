@@ -2,11 +2,14 @@
 
 use stormglass_core::facts::Facts;
 use stormglass_core::random::Seed;
+use stormglass_core::time::Duration;
 use stormglass_plan::problem::Problem;
 use stormglass_plan::scenario::OpenScenario;
 
 /// The default number of tries for each seed. They then cost about as much as its storm.
 const TRIES: [u16; 2] = [2, 8];
+/// A lost or late request outlasts the written timers up to this length.
+const LONGEST_TIMER: Duration = Duration::from_secs(120);
 
 const NEEDS_KERNEL: &str = "only the kernel can list the points of a run";
 
@@ -32,6 +35,8 @@ pub(crate) struct Search {
     /// `nemesis.tries`.
     written: Option<u16>,
     by_default: u16,
+    /// The longest timer that the user has named, and that a try can outlast.
+    pub(crate) written_timer: Duration,
     /// The seed with which the first round begins.
     pub(crate) origin: u64,
 }
@@ -58,8 +63,10 @@ impl Search {
             return Err(Problem::new("nemesis.tries", why).help("remove it"));
         }
         let (is_possible, nodes) = (obstacle.is_none() && scenario.nemesis.is_some(), scenario.cluster.nodes);
+        let timers = scenario.nemesis.iter().flat_map(|nemesis| nemesis.timers.iter().flatten().copied());
         Ok(Search {
             is_possible,
+            written_timer: timers.filter(|&timer| timer <= LONGEST_TIMER).max().unwrap_or_default(),
             tries_one_node: is_possible && facts.is_costly && nodes.min == 1 && nodes.max > 1,
             has_script: scenario.script.is_some() && is_in_kernel && written.is_none(),
             written,

@@ -75,6 +75,11 @@ pub(crate) struct Setup {
 }
 
 impl Trial {
+    /// The seed that repeats it. The plan of a try has the seed of its calm run.
+    pub(crate) fn own_seed(&self) -> Seed {
+        self.setup.tried.unwrap_or(self.plan.seed)
+    }
+
     /// The same trial with another plan. The system is configured again only if the settings differ.
     pub(crate) fn with_plan(&self, plan: Arc<OpenPlan>) -> Result<Trial, Problem> {
         let closed = Arc::new(Plan::from(OpenPlan::clone(&plan)));

@@ -14,6 +14,8 @@ pub struct SearchCounts {
     pub two_faults: Level,
     /// The tries that have repeated a fault at another point of its class.
     pub repeats: u64,
+    /// The points in the blocks of a script that get no try, because their class has too many.
+    pub points_left_out: u64,
 }
 
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize)]
@@ -43,11 +45,12 @@ impl SearchCounts {
         counters.map(|(name, count)| Figure::keyed(Key::Search(name), *count as f64)).collect()
     }
 
-    const fn counters(&mut self) -> [(&'static str, &mut u64); 10] {
-        let SearchCounts { rounds, one_fault: one, two_faults: two, repeats } = self;
+    const fn counters(&mut self) -> [(&'static str, &mut u64); 11] {
+        let SearchCounts { rounds, one_fault: one, two_faults: two, repeats, points_left_out } = self;
         [
             ("rounds", rounds),
             ("repeats", repeats),
+            ("points left out", points_left_out),
             ("first classes", &mut one.classes),
             ("first classes tried", &mut one.classes_tried),
             ("first tries", &mut one.tries),
@@ -83,6 +86,9 @@ impl fmt::Display for SearchCounts {
                 two.classes_tried, two.classes, two.tries_run, two.tries
             ),
         }?;
+        if self.points_left_out > 0 {
+            write!(f, "; {} later points of frequent classes were left out", self.points_left_out)?;
+        }
         if self.rounds > 1 { write!(f, "; in {} calm runs", self.rounds) } else { Ok(()) }
     }
 }

@@ -46,7 +46,11 @@ impl Round {
     /// The try at a position, which it counts: first all with one fault, then those with two, and then the repeats.
     pub(super) fn at(&self, case: &Prepared, position: u64, counts: &mut SearchCounts) -> Option<Address> {
         let (position, first_level) = (usize::try_from(position).ok()?, &self.first[..self.first_level]);
-        counts.rounds += u64::from(position == 0);
+        if position == 0 {
+            let in_blocks = self.classes.iter().filter(|class| class.block.is_some());
+            counts.points_left_out += in_blocks.map(|it| it.count - it.sightings.len() as u64).sum::<u64>();
+            counts.rounds += 1;
+        }
         if self.fails {
             return (position == 0).then_some(Address { base: self.base, first: None, second: None });
         }

@@ -85,7 +85,7 @@ fn an_unknown_target_suggests_a_similar_one() {
           --> storm.toml:19:33
            |
         19 | inject = { isolate = { target = "leadr" } }
-           |                                 ^^^^^^^ expected one of `all`, `leader`, `follower`, `one`, `minority`, `majority`, `all-but-one`, `next-leader`, `leader-region`, `outside-leader-region`, `one-region`, `one-zone`, a node such as `n3`, or a list of nodes
+           |                                 ^^^^^^^ expected one of `all`, `leader`, `follower`, `one`, `minority`, `majority`, `all-but-one`, `next-leader`, `leader-region`, `outside-leader-region`, `one-region`, `one-zone`, a node such as `n3`, a list of nodes, or `{ role = "NAME" }` for a role or a service
            |
            = help: did you mean `leader`?
         "#);

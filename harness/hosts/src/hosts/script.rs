@@ -92,7 +92,7 @@ impl Script {
         async { drop(end.await) }
     }
 
-    /// Begins a block that lasts until [`ActiveFault::end`]. The test then also runs once for each fault at each class of points in the block, with
+    /// Begins a block that lasts until [`ActiveFault::end`]. The test then also runs once for each fault at each point in the block, with
     /// that one fault. [`Hosts::faults`](super::Hosts::faults) chooses their kinds.
     #[track_caller]
     pub fn each_fault(&self) -> ActiveFault {

@@ -9,7 +9,7 @@ use stormglass_core::random::{CausalId, Draws, Purpose};
 use stormglass_core::time::Time;
 use stormglass_core::trace::Kind;
 use stormglass_plan::fault::{BitRot, MisdirectedWrite, OpenFault, ReadError, Target};
-use stormglass_plan::internal::script::SCRIPTED;
+use stormglass_plan::internal::script::{SCRIPTED, block_of};
 use stormglass_plan::kind::Family;
 use stormglass_plan::plan::OpenPlannedFault;
 use stormglass_plan::trigger::Stage;
@@ -37,6 +37,11 @@ impl dyn Control + '_ {
         let plan = self.plan();
         if !self.parts().faults.may_begin(&plan, index) {
             return;
+        }
+        if let Some(script) = &mut self.parts().faults.script
+            && block_of(plan.faults[index].id).is_some_and(|block| block >= script.blocks)
+        {
+            return script.early.push((index, id));
         }
         let OpenPlannedFault { at, until, ref inject, .. } = plan.faults[index];
         let healing = at >= self.plan().timeline.heal;

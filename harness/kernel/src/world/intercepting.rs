@@ -5,6 +5,8 @@ use stormglass_core::internal::network::Forged;
 use stormglass_core::random::CausalId;
 use stormglass_core::system::System;
 use stormglass_core::time::Duration;
+use stormglass_plan::internal::requests;
+use stormglass_plan::internal::script::is_tried;
 use stormglass_plan::trigger::NodeEvent;
 
 use super::World;
@@ -50,6 +52,13 @@ impl<S: System> World<S> {
 
     /// The fault `exchange` ends: what it has held arrives in order, and a silent connection is reset.
     pub(super) fn end_interception(&mut self, fault: usize) {
+        let planned = &self.plan.faults[fault];
+        if is_tried(planned.id)
+            && self.now() >= planned.until
+            && let Some(request) = self.network.connections.awaited_request(fault)
+        {
+            self.faults.outwaited.push((requests::class(request), planned.until.since(planned.at)));
+        }
         let first = self.intercepted.extract_if(.., |it| it.fault == fault).next();
         if let (true, Some(first)) = (self.network.connections.end_fault(fault), first) {
             self.forge(&first, [Some(Forged::ResetToSender), None, Some(Forged::ResetToReceiver)]);

@@ -110,8 +110,9 @@ impl dyn Control + '_ {
 
     fn list(&mut self, seen: Seen<'_>) {
         let now = self.now();
-        if self.parts().faults.script.as_ref().is_none_or(|script| script.is_in_block()) {
-            self.listing().add(seen, now);
+        match self.parts().faults.script.as_ref().map(|script| script.open_block()) {
+            Some(None) => {}
+            block => self.listing().add(seen, now, block.flatten()),
         }
     }
 

@@ -9,7 +9,7 @@ use stormglass_core::system::Role;
 use stormglass_core::time::{Duration, Time};
 use stormglass_plan::fault::OpenFault;
 use stormglass_plan::internal::points::Point;
-use stormglass_plan::internal::script::{CHECK, REPEATED, SCRIPTED, TRIED, check_fault, check_point};
+use stormglass_plan::internal::script::{CHECK, REPEATED, SCRIPTED, block_of, check_fault, check_point};
 use stormglass_plan::kind::OpenKind;
 use stormglass_plan::plan::{OpenPlan, OpenPlannedFault};
 use stormglass_plan::trigger::{NodeEvent, Trigger};
@@ -49,7 +49,7 @@ impl Steps<'_> {
             faults: vec![index],
             until: None,
             has_ended: false,
-            is_block: false,
+            block: None,
         });
         self.world.fault_due(index, self.world.salted(id));
         if self.world.parts().faults.active(index).is_some_and(|it| it.on.is_empty()) {
@@ -84,28 +84,28 @@ impl Steps<'_> {
             }
         }
         self.state().stormed += span;
-        self.state().begun.push(Begun {
-            name,
-            faults,
-            until: Some(until),
-            has_ended: false,
-            is_block: false,
-        });
+        self.state().begun.push(Begun { name, faults, until: Some(until), has_ended: false, block: None });
         self.set_buggify();
         self.call_at(until);
         Ok(number)
     }
 
-    /// Begins a block at whose points the search tries each fault. A tried fault ends with its block at the latest.
+    /// Begins a block at whose points the search tries each fault. A tried fault begins and ends within its block.
     pub fn each_fault(&mut self, name: String) -> Result<usize, String> {
-        let number = self.next_number()?;
-        self.state().begun.push(Begun {
-            name,
-            faults: Vec::new(),
-            until: None,
-            has_ended: false,
-            is_block: true,
-        });
+        let (number, now, plan) = (self.next_number()?, self.world.now(), self.world.plan());
+        let block = Some(self.state().blocks);
+        let faults =
+            (0..plan.faults.len()).filter(|&index| block_of(plan.faults[index].id) == block).collect();
+        self.state().blocks += 1;
+        self.state().begun.push(Begun { name, faults, until: None, has_ended: false, block });
+        for (index, id) in std::mem::take(&mut self.state().early) {
+            let fault = &plan.faults[index];
+            let is_over =
+                fault.until <= now && fault.after.is_none() && fault.inject.kind().lasts().is_some();
+            if !is_over {
+                self.world.fault_due(index, id);
+            }
+        }
         Ok(number)
     }
 
@@ -116,17 +116,12 @@ impl Steps<'_> {
         if std::mem::replace(&mut begun.has_ended, true) {
             return Ok(());
         }
-        let Begun { name, faults, until, is_block, .. } = begun.clone();
-        if is_block {
-            let (plan, now) = (self.world.plan(), self.world.now());
-            let is_tried =
-                |fault: &OpenPlannedFault| (TRIED..REPEATED).contains(&fault.id) && fault.at <= now;
-            (0..plan.faults.len())
-                .filter(|&index| is_tried(&plan.faults[index]))
-                .for_each(|it| self.withdraw(it));
+        let Begun { name, faults, until, block, .. } = begun.clone();
+        faults.iter().for_each(|&index| self.withdraw(index));
+        if let Some(block) = block {
+            self.end_listing_of(block);
             return Ok(());
         }
-        faults.iter().for_each(|&index| self.withdraw(index));
         if until.is_some() {
             self.set_buggify();
             self.announce("the storm ends");
@@ -240,6 +235,7 @@ impl Steps<'_> {
     /// Ends the chaos phase now. The later phases and their operations move up. Operations from the index `next` on are not due yet.
     pub(super) fn end_chaos(&mut self, next: usize) {
         self.state().phase = Phase::Ended;
+        (0..self.state().blocks).for_each(|block| self.end_listing_of(block));
         (0..self.world.plan().faults.len()).for_each(|index| self.withdraw(index));
         let (now, plan) = (self.world.now(), self.plan_mut());
         let old = plan.timeline;
@@ -262,6 +258,13 @@ impl Steps<'_> {
         let count = if at == now { count + 1 } else { 0 };
         self.state().last_id = (now, count);
         self.id_of(SCRIPTED - 1).child(now.as_nanos()).child(count)
+    }
+
+    fn end_listing_of(&mut self, block: u64) {
+        let now = self.world.now();
+        if let Some(listing) = self.world.parts().points.and_then(|points| points.listing.as_deref_mut()) {
+            listing.end_block(block, now);
+        }
     }
 
     fn next_number(&mut self) -> Result<usize, String> {

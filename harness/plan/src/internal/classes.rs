@@ -5,6 +5,9 @@ use stormglass_core::time::Time;
 
 use crate::trigger::NodeEvent;
 
+/// In each block of a script, this many points of a class get each fault.
+pub const POINTS_IN_BLOCK: usize = 8;
+
 /// Points that differ only in their time, their ids and their replica.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Class {
@@ -19,8 +22,17 @@ pub struct Class {
     pub is_unsynced: bool,
     /// How many such points the run had.
     pub count: u64,
-    /// The first, the second, the fourth, the eighth, and so on.
+    /// The first, the second, the fourth, the eighth, and so on. In a block, they are the first [`POINTS_IN_BLOCK`].
     pub sightings: Vec<Sighting>,
+    pub block: Option<Block>,
+}
+
+/// The block of a script that contains the points of a class.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct Block {
+    /// The number of earlier blocks.
+    pub number: u64,
+    pub end: Time,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

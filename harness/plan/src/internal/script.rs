@@ -27,10 +27,24 @@ pub const REPEATED: u64 = 1 << 44;
 /// The faults that a script injects have ids from here on.
 pub const SCRIPTED: u64 = 1 << 62;
 
-/// The faults that the search tries in a block of a script have ids from here on. They have fixed times, like written faults.
+/// A fault that the search tries in a block of a script has this id, plus the number of earlier blocks. It has a fixed time, like a written fault.
 pub const TRIED: u64 = crate::plan::TIMED * 1_000_000;
+/// Without a script, the ids of tried faults follow those of all drawn ones.
+pub const SEARCHED: u64 = 900_000;
 /// A run has the figure with this key if its script has asked for each fault in a block.
 pub const HAS_BLOCK: Key<'_> = Key::Search("blocks");
+
+/// The block in which the search tries the fault with this id.
+#[must_use]
+pub fn block_of(fault: u64) -> Option<u64> {
+    (TRIED..REPEATED).contains(&fault).then(|| fault - TRIED)
+}
+
+/// Whether the search has added the fault with this id.
+#[must_use]
+pub fn is_tried(fault: u64) -> bool {
+    block_of(fault).is_some() || (SEARCHED..crate::plan::TIMED).contains(&fault)
+}
 
 /// The script of a scenario.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]

@@ -4,6 +4,7 @@ use stormglass_core::figure::Unit;
 use stormglass_core::internal::evidence::Topic;
 use stormglass_explore::internal::FAILOVER;
 use stormglass_plan::effect::Effect;
+use stormglass_plan::internal::script::HAS_BLOCK;
 use stormglass_plan::kind::{Family, Kind, OpenKind};
 use stormglass_plan::outages::Outages;
 use stormglass_plan::scenario::Scenario;
@@ -46,9 +47,11 @@ pub(super) fn add_effects(claims: &mut Claims, scenario: &Scenario, tally: &Tall
     let has_script = has_script(scenario);
     let spared: Vec<&str> = tally.always_spared().map(|(kind, _)| kind.name()).collect();
     if let Some(nemesis) = &scenario.nemesis {
+        let tries = tally.searched().filter(|_| has_script).map_or(0, |it| it.one_fault.tries_run);
         let claim = claims
             .push(Topic::Fault, if has_script { "faults of the script" } else { "nemesis" })
-            .judge(tally.faults, "faults");
+            .judge(tally.faults, "faults")
+            .judge(tries, "tries");
         let is_spared = |kind: &Kind| spared.contains(&kind.name());
         match nemesis.faults.as_ref().is_some_and(|kinds| !kinds.is_empty() && kinds.iter().all(is_spared)) {
             true => claim
@@ -85,6 +88,24 @@ pub(super) fn add_effects(claims: &mut Claims, scenario: &Scenario, tally: &Tall
     }
 }
 
+/// A block of a script asks for faults, so it must get some.
+pub(super) fn add_blocks(claims: &mut Claims, scenario: &Scenario, tally: &Tally) {
+    if !tally.figures.0.contains_key(&HAS_BLOCK.name()[..]) {
+        return;
+    }
+    let is_off =
+        || scenario.open().is_ok_and(|it| it.nemesis.is_some_and(|nemesis| nemesis.tries == Some(0)));
+    let (weight, why) = match tally.searched() {
+        Some(counts) if counts.one_fault.tries == 0 => {
+            (Weight::Required, "they have no point at which a kind of fault of the nemesis fits")
+        }
+        None if is_off() => (Weight::Expected, "`nemesis.tries` is 0"),
+        _ => return,
+    };
+    let sentence = format!("no fault was tried in the blocks of the script, because {why}");
+    claims.push(Topic::Fault, "blocks").doubt(weight, sentence);
+}
+
 /// Without a leader, any new role counts as a failover. A storm should cause one if the roles can change.
 pub(super) fn add_failover(claims: &mut Claims, scenario: &Scenario, checked: &Checked) {
     // Other roles of a system in Rust may be mere phases of its start.
@@ -105,7 +126,7 @@ pub(super) fn add_failover(claims: &mut Claims, scenario: &Scenario, checked: &C
 }
 
 /// The script of real programs is among their settings.
-fn has_script(scenario: &Scenario) -> bool {
+pub(super) fn has_script(scenario: &Scenario) -> bool {
     scenario.params.contains_key("program") && scenario.params.contains_key("script")
         || scenario.open().is_ok_and(|it| it.script.is_some())
 }

@@ -3,7 +3,7 @@
 use stormglass_core::figure::Figure;
 use stormglass_core::history::{OperationId, Outcome};
 use stormglass_core::id::ClientId;
-use stormglass_core::internal::evidence::{Finding, Topic};
+use stormglass_core::internal::evidence::{EACH_CLIENT, Finding, Topic};
 use stormglass_core::sorted::SortedMap;
 use stormglass_core::time::{Duration, Time};
 use stormglass_core::verdict::{Verdict, Violation};
@@ -216,7 +216,7 @@ impl Streams {
             return;
         }
         let asking = self.clients.values().filter(|it| it.due > 0);
-        let mut claim = Topic::Recovery.claim("each client after the faults", figures);
+        let mut claim = Topic::Recovery.claim(EACH_CLIENT, figures);
         match asking
             .map(|it| it.served > 0 && !it.is_dead())
             .min()

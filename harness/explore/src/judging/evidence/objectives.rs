@@ -68,7 +68,7 @@ pub fn each_bound(bounds: &Bounds) -> Vec<Bound> {
 }
 
 pub(super) fn record(trial: &Trial, judged: &JudgedRun, incidents: &[Incident], figures: &mut Vec<Figure>) {
-    let seed = trial.plan.seed.0;
+    let seed = trial.own_seed().0;
     let failed = || judged.verdicts.iter().filter(|it| it.check() == AVAILABILITY.name);
     for Bound { key, alone, .. } in trial.plan.availability.iter().flat_map(each_bound) {
         let mut claim = Topic::Objective.claim(key, figures);

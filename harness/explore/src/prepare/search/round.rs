@@ -9,7 +9,7 @@ use stormglass_core::system::Role;
 use stormglass_core::time::{Duration, Time};
 use stormglass_plan::count::Count;
 use stormglass_plan::hazard::Hazard;
-use stormglass_plan::internal::classes::{Class, ClassKind};
+use stormglass_plan::internal::classes::{Class, ClassKind, POINTS_IN_BLOCK};
 use stormglass_plan::kind::{Family, OpenKind};
 use stormglass_plan::nemesis::Shape;
 use stormglass_plan::plan::{Disks, OpenPlan};
@@ -25,6 +25,8 @@ use crate::prepare::{PlanSource, Prepared, Trial};
 
 /// When all else is done, each try is repeated at this many other points of its class.
 const REPEATS: usize = 3;
+/// A block ends its fault, so a loss that outlasts the usual timeouts of 30 seconds costs nothing if the caller gives up sooner.
+const PATIENCE_IN_BLOCK: Duration = Duration::from_secs(40);
 
 pub(crate) struct Round {
     pub(crate) base: u64,
@@ -79,7 +81,7 @@ impl Round {
         base: u64,
     ) -> Result<(Round, Duration), Problem> {
         let (scenario, drawn) = draw(case, scenario, base)?;
-        let ground = ground(&scenario, &drawn);
+        let ground = ground(&scenario, &drawn, case.setup.search.written_timer);
         let mut calm = drawn.with_plan(Arc::new(ground.calm.clone()))?;
         (calm.setup.search, calm.modes) = Default::default();
         let (fails, classes, first, first_level, outcomes, second) = Default::default();
@@ -93,11 +95,9 @@ impl Round {
     pub(crate) fn add_tries(&mut self, classes: Vec<Class>) {
         let level = self.tries(self.plan(), self.plan().timeline.warm_up, &classes);
         let repeats = if self.plan().script.is_some() { 0 } else { REPEATS };
-        let repeated = (0..=repeats).flat_map(|repeat| level.iter().map(move |it| Try { repeat, ..*it }));
-        self.first = repeated
-            .filter(|it| it.repeat < classes[it.class].sightings.len())
-            .take(TRIES as usize - 1)
-            .collect();
+        let repeated = (1..=repeats).flat_map(|repeat| level.iter().map(move |it| Try { repeat, ..*it }));
+        let repeated = repeated.filter(|it| it.repeat < classes[it.class].sightings.len());
+        self.first = level.iter().copied().chain(repeated).take(TRIES as usize - 1).collect();
         (self.first_level, self.classes) = (level.len().min(self.first.len()), classes);
         self.outcomes.resize_with(self.first_level, OnceLock::new);
     }
@@ -122,17 +122,21 @@ impl Round {
         self.ground.plan(self.site(plan, from, classes, tried), tried.recipe)
     }
 
-    /// The recipes that fit the classes of a run: by rank, then acknowledgements of what is not durable, and then the rarest class.
+    /// The recipes that fit the classes of a run: by rank, then acknowledgements of what is not durable, and then the rarest class. In a block,
+    /// the other points of each class follow.
     pub(crate) fn tries(&self, plan: &OpenPlan, from: Time, classes: &[Class]) -> Vec<Try> {
-        let of_class = |(class, own)| {
-            recipes::of(own).enumerate().map(move |(number, recipe)| Try { class, number, recipe, repeat: 0 })
-        };
-        let mut tries = Vec::from_iter(classes.iter().enumerate().flat_map(of_class));
+        let mut tries = Vec::new();
+        for (class, own) in classes.iter().enumerate() {
+            for repeat in 0..if own.block.is_some() { own.sightings.len() } else { 1 } {
+                let recipes = recipes::of(own).enumerate();
+                tries.extend(recipes.map(|(number, recipe)| Try { class, number, recipe, repeat }));
+            }
+        }
         tries.retain(|&it| self.ground.faults(self.site(plan, from, classes, it), it.recipe).is_some());
         sort_by_key(&mut tries, |it| {
             let class = &classes[it.class];
             let is_ack = class.kind == ClassKind::Event(NodeEvent::Acknowledged);
-            (it.recipe.rank, !(is_ack && class.is_unsynced), class.count, it.class, it.number)
+            (it.repeat, it.recipe.rank, !(is_ack && class.is_unsynced), class.count, it.class, it.number)
         });
         tries.truncate(TRIES as usize - 1);
         tries
@@ -141,7 +145,11 @@ impl Round {
     /// Each recipe takes another point of its class. For real programs, it is an early one, because the way there costs time.
     fn site<'s>(&self, plan: &'s OpenPlan, from: Time, classes: &'s [Class], tried: Try) -> Site<'s> {
         let class = &classes[tried.class];
-        let early = if self.ground.is_costly { 1 + REPEATS } else { 6 };
+        let early = match class.block {
+            Some(_) => POINTS_IN_BLOCK,
+            None if self.ground.is_costly => 1 + REPEATS,
+            None => 6,
+        };
         let index = (self.base / 64) as usize + tried.number + tried.repeat;
         Site { plan, from, class, point: class.sightings[index % class.sightings.len().min(early)] }
     }
@@ -178,7 +186,7 @@ fn draw(case: &Prepared, scenario: &OpenScenario, base: u64) -> Result<(OpenScen
     Ok((scenario, Prepared { system, ..case.clone() }.draw(&PlanSource::of(calm), seed)?))
 }
 
-fn ground(scenario: &OpenScenario, drawn: &Trial) -> Ground {
+fn ground(scenario: &OpenScenario, drawn: &Trial, written_timer: Duration) -> Ground {
     let (mut calm, facts, promises) =
         (OpenPlan::clone(&drawn.plan), drawn.system.facts(), &drawn.setup.promises);
     let is_promised = |hazard| promises.is_empty() || promises.contains(&hazard);
@@ -206,6 +214,12 @@ fn ground(scenario: &OpenScenario, drawn: &Trial) -> Ground {
     let long =
         if facts.is_costly { chaos / 4 } else { chaos / [8, 4, 16, 8][(calm.seed.0 / 512 % 4) as usize] };
     let longest = timers.iter().copied().filter(|&timer| timer <= chaos / 2).max().unwrap_or_default();
+    let (patience, limit) =
+        (long.max(longest).max(written_timer) / 4 * 5, calm.timeline.heal.since(calm.timeline.warm_up));
+    let patience = match calm.script {
+        Some(_) => [patience, patience.max(PATIENCE_IN_BLOCK)].map(|it| it.min(limit / 2)),
+        None => [patience; 2],
+    };
     Ground {
         kinds,
         may_lose_power: is_promised(Hazard::PowerLoss),
@@ -213,7 +227,7 @@ fn ground(scenario: &OpenScenario, drawn: &Trial) -> Ground {
         has_leaders: drawn.system.roles().is_some_and(|roles| roles.contains(&Role::LEADER)),
         is_costly: facts.is_costly,
         long,
-        patience: long.max(longest) / 4 * 5,
+        patience,
         clock_jump: nemesis.clocks.jump_max,
         calm,
     }

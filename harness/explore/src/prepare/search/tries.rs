@@ -8,7 +8,7 @@ use stormglass_core::time::{Duration, Skew, Time};
 use stormglass_plan::fault::*;
 use stormglass_plan::internal::classes::{Class, ClassKind, Sighting};
 use stormglass_plan::internal::points::{TargetNode, named_event, target_of};
-use stormglass_plan::internal::script::TRIED;
+use stormglass_plan::internal::script::{SEARCHED, TRIED};
 use stormglass_plan::kind::OpenKind;
 use stormglass_plan::latency::Latency;
 use stormglass_plan::plan::{OpenPlan, OpenPlannedFault, PlannedOperation, Timeline};
@@ -16,8 +16,6 @@ use stormglass_plan::trigger::{NodeEvent, Stage, Trigger};
 
 use super::recipes::{Harm, Lasts, Recipe, Step, When, Whom};
 
-/// The ids of tried faults follow those of all drawn ones.
-const FIRST_ID: u64 = 900_000;
 /// Added to the id of a final read for its earlier copy.
 const EARLY_READ: u64 = 1 << 30;
 const EARLY_READS: usize = 6;
@@ -37,9 +35,10 @@ pub(super) struct Ground {
     pub(super) has_leaders: bool,
     /// Only every second operation after a long fault is kept.
     pub(super) is_costly: bool,
-    /// How long a long fault lasts, and how long one that must outlast the patience of a caller.
+    /// How long a long fault lasts.
     pub(super) long: Duration,
-    pub(super) patience: Duration,
+    /// How long one lasts that must outlast the patience of a caller: for a request without a name, which often is a stream, and for others.
+    pub(super) patience: [Duration; 2],
     pub(super) clock_jump: Duration,
 }
 
@@ -60,8 +59,17 @@ impl Ground {
         {
             return None;
         }
-        let ids = if is_scripted { TRIED } else { FIRST_ID + site.plan.faults.len() as u64 }..;
-        recipe.steps.iter().zip(ids).map(|(&step, id)| self.fault(site, step, id)).collect()
+        let block = site.class.block;
+        let ids = block.map_or(SEARCHED + site.plan.faults.len() as u64, |it| TRIED + it.number)..;
+        let is_in_time = |(fault, _): &(OpenPlannedFault, Time)| {
+            block.is_none_or(|it| fault.at < it.end || fault.after.is_some())
+        };
+        recipe
+            .steps
+            .iter()
+            .zip(ids)
+            .map(|(&step, id)| self.fault(site, step, id).filter(is_in_time))
+            .collect()
     }
 
     fn fault(
@@ -110,7 +118,7 @@ impl Ground {
         let lasts = match (harm, lasts) {
             _ if inject.kind().lasts().is_none() => Duration::ZERO,
             (Harm::DelayMessage | Harm::RepeatMessage, _) => MILLISECOND,
-            (Harm::Exchange(_), Lasts::Long) => self.patience,
+            (Harm::Exchange(_), Lasts::Long) => self.patience[usize::from(!class.name.is_empty())],
             (_, Lasts::Brief) => self.long / 100,
             (_, Lasts::Short) => self.long / 8,
             (_, Lasts::Medium) => self.long / 2,
@@ -199,7 +207,7 @@ impl Ground {
     pub(super) fn plan(&self, site: Site<'_>, recipe: Recipe) -> Option<OpenPlan> {
         let (faults, mut plan, at) = (self.faults(site, recipe)?, site.plan.clone(), site.point.at);
         let over = faults.iter().map(|(_, over)| *over).max()?;
-        let is_second = plan.faults.iter().any(|it| it.id >= FIRST_ID);
+        let is_second = plan.faults.iter().any(|it| it.id >= SEARCHED);
         plan.faults.extend(faults.into_iter().map(|(fault, _)| fault));
         sort_by_key(&mut plan.faults, |fault| (fault.at, fault.id));
         if recipe.steps.iter().any(|step| step.0 == Harm::TornBytes) {

@@ -125,3 +125,14 @@ fn a_name_that_no_request_can_have_is_refused() {
     let error = prepare(&format!("{FIXED}{fault}\n{PROGRAMS}")).err().unwrap();
     assert!(error.contains("no request has such a name") && error.contains("POST /orders"), "{error}");
 }
+
+#[test]
+fn a_written_exchange_that_meets_no_request_has_had_no_target() {
+    for (request, has_target) in [("POST /b", true), ("POST /z", false)] {
+        let keys = format!("action = 'lose-answer', request = '{request}'");
+        let report =
+            run_with(HTTP, &format!("{{ at = '1s', lasts = '1s', inject.exchange = {{ {keys} }} }}"));
+        let targets = report.figures.iter().filter(|it| it.name.contains("fault[0]")).map(|it| it.value);
+        assert_eq!(targets.sum::<f64>() > 0.0, has_target, "{request}");
+    }
+}

@@ -118,7 +118,7 @@ impl<M: Message, O: Value, R: Value> Script<M, O, R> {
         }
     }
 
-    /// Begins a block that lasts until [`ActiveFault::end`]. The test then also runs once for each fault at each class of points in the block, with
+    /// Begins a block that lasts until [`ActiveFault::end`]. The test then also runs once for each fault at each point in the block, with
     /// that one fault. [`Sim::faults`](crate::Sim::faults) chooses their kinds.
     #[track_caller]
     pub fn each_fault(&self) -> ActiveFault<M, O, R> {

@@ -40,3 +40,27 @@ fn a_block_finds_an_answer_before_its_sync() {
     let failure = crate::failure(sim(false, true));
     assert!(failure.contains("the number is lost") && failure.contains("fault crash"), "{failure}");
 }
+
+#[test]
+fn a_block_that_begins_as_another_one_ends_gets_its_own_faults() {
+    let node = async |cx: Context| {
+        let mut count = 0;
+        loop {
+            let (from, number) = cx.recv().await;
+            count += number;
+            cx.reply(from, count);
+        }
+    };
+    let mut sim = scripted(1, node, async |t| {
+        let (node, first) = (t.nodes()[0], t.each_fault());
+        t.call(node, 0).await;
+        first.end();
+        let second = t.each_fault();
+        t.call(node, 1).await;
+        second.end();
+        assert!(t.call(node, 0).await <= 1, "it has counted twice");
+    });
+    sim.faults(stormglass::plan::nemesis::Profile::Network);
+    let failure = crate::failure(sim);
+    assert!(failure.contains("it has counted twice"), "{failure}");
+}
