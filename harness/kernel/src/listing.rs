@@ -93,6 +93,9 @@ impl Listing {
                 None => class.count.is_power_of_two(),
             };
             class.sightings.extend(is_kept.then_some(sighting));
+        } else if let (Some(_), Some(last)) = (block, self.classes.last_mut()) {
+            // So the report counts it among the points that are left out.
+            last.count += 1;
         }
     }
 }
@@ -102,4 +105,28 @@ pub(crate) fn with_text(hash: u64, text: &str) -> u64 {
         text.bytes().fold(hash, |hash, byte| hash.wrapping_mul(31).wrapping_add(byte.into())),
         text.len() as u64,
     )
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn each_point_of_many_blocks_is_counted() {
+        let (kind, mut listing) = (ClassKind::Message, Listing::default());
+        let seen = Seen {
+            kind,
+            name: "",
+            host: 0,
+            role: None,
+            peer: None,
+            is_unsynced: false,
+            detail: 0,
+            number: 0,
+        };
+        (0..7_000).for_each(|point| listing.add(seen, Time::ZERO, Some(point / 10)));
+        let sum = |of: fn(&Class) -> usize| listing.classes.iter().map(of).sum::<usize>();
+        assert_eq!(sum(|it| it.count as usize), 7_000);
+        assert_eq!(sum(|it| it.sightings.len()), MOST_CLASSES * POINTS_IN_BLOCK);
+    }
 }

@@ -14,7 +14,7 @@ pub struct SearchCounts {
     pub two_faults: Level,
     /// The tries that have repeated a fault at another point of its class.
     pub repeats: u64,
-    /// The points in the blocks of a script that get no try, because their class has too many.
+    /// The points in the blocks of a script that get no try, because there are too many.
     pub points_left_out: u64,
 }
 
@@ -87,7 +87,7 @@ impl fmt::Display for SearchCounts {
             ),
         }?;
         if self.points_left_out > 0 {
-            write!(f, "; {} later points of frequent classes were left out", self.points_left_out)?;
+            write!(f, "; {} later points were left out", self.points_left_out)?;
         }
         if self.rounds > 1 { write!(f, "; in {} calm runs", self.rounds) } else { Ok(()) }
     }
