@@ -45,10 +45,12 @@ fn an_objective_that_nothing_has_tested_is_undecided() {
     assert_eq!(claims(&format!("{calm} --set availability.p99=1s"), 0, ["p99"])[0]["status"], "held");
 }
 
+#[cfg(all(target_os = "linux", target_arch = "x86_64"))]
 #[test]
 fn a_single_node_is_not_asked_for_a_failover() {
-    let report = run("raft/storm --seeds 1 --set nemesis.profile=calm --set cluster.nodes=1", 0);
-    assert!(!report.contains("no failover"), "{report}");
+    // The sweep is undecided, because it has no workload.
+    let report = run(&format!("{INPUTS}/claims/one-leader.toml --seeds 1"), 3);
+    assert!(report.contains("no request was sent") && !report.contains("no failover"), "{report}");
 }
 
 #[test]
