@@ -38,7 +38,7 @@ pub(crate) struct InjectedFaults {
     pub(crate) script: Option<Box<ScriptState>>,
     /// The faults that must no longer begin, because the script has ended them.
     pub(crate) withdrawn: SortedSet<usize>,
-    /// The requests whose callers were more patient than a fault that the search has tried, and how long that lasted.
+    /// The requests whose callers were still waiting when a tried fault ended, and how long that fault lasted.
     pub(crate) outwaited: Vec<(String, Duration)>,
 }
 

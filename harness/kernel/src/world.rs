@@ -354,7 +354,7 @@ impl<S: System> World<S> {
         self.faults.add_figures(&mut figures);
         let (injected_faults, beyond_budget) = self.faults.0.into_all();
         let trace = self.trace.map(|mut trace| into_trace(trace.take_events()));
-        // A single node has nobody to fail over to.
+        // A failover needs at least two nodes.
         if self.hosts.nodes().len() > 1 {
             self.ledger.role_changes.count(&self.system.configured_roles(), &injected_faults, &mut figures);
         }

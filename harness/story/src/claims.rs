@@ -47,7 +47,7 @@ impl Claims {
         faults::add_failover(&mut claims, scenario, &checked);
         checks::add_exemptions(&mut claims, scenario, tally, &checked);
         claims.add_reach(scenario, &Reached::of(scenario, tally));
-        // The requests of a script are in no history.
+        // The history does not record the requests of a script.
         if faults::has_script(scenario) {
             claims.0.retain(|it| (it.topic, &it.name[..]) != (Topic::Run, REQUESTS) || !it.is_unjudged());
         }
