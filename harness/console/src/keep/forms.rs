@@ -23,6 +23,7 @@ use crate::single_run::SingleRun;
 use crate::{plan_file, stop};
 
 const FRAGILE: &str = "warning: this failure is too rare to guard against, so a pass will be reported as stale; keep another seed of it, or try `--effort more`";
+const NEEDS_SCENARIO: &str = "warning: this plan cannot be varied without its scenario, so a pass will be reported as stale; keep it again with `--from SCENARIO`";
 
 /// Keeps and renews failures whose scenarios can be found.
 pub struct Keeper<'k> {
@@ -87,9 +88,10 @@ impl Summary {
     /// `head` says that the file was saved.
     pub(super) fn print(&self, head: &str, out: &mut dyn Write) -> Result<ExitStatus, UsageError> {
         match self {
-            Summary::Saved(Written { forecast, is_fragile, .. }) => {
+            Summary::Saved(Written { forecast, is_fragile, needs_scenario, .. }) => {
                 print(out, &format!("{head}\n measured {forecast}"))?;
-                if *is_fragile { print(out, FRAGILE) } else { Ok(()) }.map(|()| ExitStatus::Ok)
+                let warning = if *needs_scenario { NEEDS_SCENARIO } else { FRAGILE };
+                if *is_fragile { print(out, warning) } else { Ok(()) }.map(|()| ExitStatus::Ok)
             }
             Summary::Stopped => print(out, "stopped, and nothing was kept").map(|()| ExitStatus::Undecided),
             Summary::Fails(_) => {

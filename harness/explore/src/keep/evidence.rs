@@ -116,6 +116,9 @@ pub(super) fn failures(forms: &[Measured]) -> Option<String> {
 pub(super) fn forecast(forms: &[Measured]) -> String {
     let runs: u32 = forms.iter().map(|it| it.runs).sum();
     match failures(forms) {
+        _ if forms.is_empty() => {
+            "nothing, because it has no forms; tests replay only its exact plan".to_owned()
+        }
         Some(failures) => format!(
             "it {failures} with other timing and draws; tests make {runs} such runs, which miss it with a chance of {}",
             chance(miss(forms))

@@ -65,6 +65,8 @@ pub struct Written {
     pub forecast: String,
     /// Whether that is so likely that each pass will be reported as stale.
     pub is_fragile: bool,
+    /// Whether it has no forms, because its scenario was not found.
+    pub needs_scenario: bool,
 }
 
 /// The result of making or renewing forms.
@@ -219,6 +221,7 @@ fn written(file: &KeptFile, tuning: &Tuning<'_>) -> Result<Renewed, Problem> {
         text,
         forecast: evidence::forecast(forms),
         is_fragile: evidence::is_fragile(forms),
+        needs_scenario: forms.is_empty() && file.origin.is_none(),
     }))
 }
 
