@@ -64,6 +64,16 @@ fn a_late_exit_is_excused_only_if_it_is_tied_to_the_disk_error() {
 }
 
 #[test]
+fn a_server_may_stop_because_it_sees_that_its_disk_is_full() {
+    let full = ("fail-sync-once", "full-disk");
+    let asks = "if not os.statvfs('.').f_bavail: sys.exit('no space')";
+    let report = changed("orderly-stop", &[full, ("os.write(log, b\"x\")", asks)], 0);
+    assert!(report.contains("follows an error of its disk; its last line: no space"), "{report}");
+    let asks_another = "if os.statvfs('/dev/shm') and _ == 6: sys.exit('tired')";
+    changed("orderly-stop", &[full, ("os.write(log, b\"x\")", asks_another)], 1);
+}
+
+#[test]
 fn a_sweep_shows_few_exits_of_one_kind() {
     let random = ("\"recycling the pool with overflow 10\"", "bytes(97 + it % 26 for it in os.urandom(9))");
     let report = changed("harmless-line", &[random, ("seeds = 1", "seeds = 5")], 0);

@@ -99,6 +99,7 @@ pub(crate) struct FileSystem {
 pub(crate) struct Events {
     pub(crate) disk_changed: bool,
     pub(crate) disk_failed: bool,
+    pub(crate) saw_full_disk: bool,
     /// The new name of a file on the disk.
     pub(crate) renamed: Option<String>,
     /// The memory folder whose files have become larger than it.

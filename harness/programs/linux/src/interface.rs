@@ -400,6 +400,9 @@ pub enum Notice {
     /// A lookup has found the container of this host, for the first time on this machine.
     #[doc(hidden)]
     Found(Ipv4Addr),
+    /// A program has asked for the free space of the disk, and a fault has left none.
+    #[doc(hidden)]
+    SawFullDisk,
 }
 
 /// Standard output or standard error.

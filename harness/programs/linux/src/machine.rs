@@ -325,11 +325,13 @@ impl Machine {
         let mut notices = Vec::new();
         // Most steps have none of these, and without optimisation, even empty iterators take time.
         if events.disk_failed
+            || events.saw_full_disk
             || events.renamed.is_some()
             || !events.opened.is_empty()
             || !events.listed.is_empty()
         {
             notices.extend(events.disk_failed.then_some(Notice::DiskFailed));
+            notices.extend(events.saw_full_disk.then_some(Notice::SawFullDisk));
             notices.extend(events.renamed.map(Notice::Renamed));
             notices.extend(events.opened.into_iter().map(|(path, real)| Notice::Opened(path, real)));
             notices.extend(events.listed.into_iter().map(|(path, real)| Notice::Listed(path, real)));

@@ -195,6 +195,7 @@ fn file_system(call: &mut Call<'_>, inode: Option<Ino>) -> [u64; 15] {
         .find(|(folder, _)| std::path::Path::new(&path).starts_with(folder))
         .map_or(usual, |it| it.1);
     let is_full = place == Place::Disk && !fs.disk.has_space();
+    fs.events.saw_full_disk |= is_full;
     let free = if is_full { 0 } else { (1_u64 << 23).saturating_sub(fs.used() / PAGE) };
     let [blocks, free] =
         inode.and_then(|it| fs.room_around(it)).map_or([1 << 24, free], |it| it.map(|bytes| bytes / PAGE));

@@ -48,6 +48,7 @@ pub(crate) enum ProcessEvent {
     Listening,
     ListeningAtPath,
     DiskFailed,
+    SawFullDisk,
     /// The process with this name is killed next, because its container has exceeded its limit of memory.
     OutOfMemory(String),
     NoDescriptor,

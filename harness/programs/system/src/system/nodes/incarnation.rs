@@ -95,6 +95,11 @@ impl Incarnation {
         }
     }
 
+    /// A program may stop before a write fails, because it has seen that no space is left. That is no event, since many programs only poll.
+    pub(super) const fn note_full_disk(&mut self, now: Time) {
+        self.disk_failed = Some(now);
+    }
+
     pub(super) fn note_line(&mut self, line: &str, now: Time) {
         let old = self.last_lines.partition_point(|&(at, _)| now.since(at) > LAST_WORDS);
         self.last_lines.drain(..old.max(self.last_lines.len().saturating_sub(MOST_LINES)));

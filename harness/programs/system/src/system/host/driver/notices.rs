@@ -73,6 +73,7 @@ impl HostDriver {
             Notice::Withdrawn(number) => out.push(ProcessEvent::Withdrawn(number)),
             Notice::Listening(_) => out.push(ProcessEvent::Listening),
             Notice::DiskFailed => out.push(ProcessEvent::DiskFailed),
+            Notice::SawFullDisk => out.push(ProcessEvent::SawFullDisk),
             Notice::OutOfMemory(name) => out.push(ProcessEvent::OutOfMemory(name)),
             Notice::Overbooked(folder) => cx.emit(Event::Warning(format!(
                 "the files in {folder} of `{}` are larger than its size; under Docker, a program that fills them gets ENOSPC or SIGBUS, so raise {}",
