@@ -69,6 +69,8 @@ fn a_server_may_stop_because_it_sees_that_its_disk_is_full() {
     let asks = "if not os.statvfs('.').f_bavail: sys.exit('no space')";
     let report = changed("orderly-stop", &[full, ("os.write(log, b\"x\")", asks)], 0);
     assert!(report.contains("follows an error of its disk; its last line: no space"), "{report}");
+    let aborts = "if not os.statvfs('.').f_bavail: os.abort()";
+    changed("orderly-stop", &[full, ("os.write(log, b\"x\")", aborts)], 1);
     let asks_another = "if os.statvfs('/dev/shm') and _ == 6: sys.exit('tired')";
     changed("orderly-stop", &[full, ("os.write(log, b\"x\")", asks_another)], 1);
 }

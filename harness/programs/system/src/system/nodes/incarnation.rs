@@ -40,6 +40,8 @@ pub(crate) struct Incarnation {
     disk_reported: Option<Time>,
     /// When it last got one.
     disk_failed: Option<Time>,
+    /// When it last saw that no space was left. Many programs only poll, so this explains nothing but an orderly exit.
+    pub(super) saw_full_disk: Option<Time>,
     /// When such an error has last ended one of its processes.
     began_to_stop: Option<Time>,
     /// Its last line, and those shortly before it.
@@ -72,6 +74,7 @@ impl Incarnation {
             has_listened: false,
             ports: Vec::new(),
             disk_failed: None,
+            saw_full_disk: None,
             disk_reported: None,
             began_to_stop: None,
             last_lines: VecDeque::new(),
@@ -93,11 +96,6 @@ impl Incarnation {
             self.disk_reported = self.disk_failed;
             cx.emit(Event::DiskFailed);
         }
-    }
-
-    /// A program may stop before a write fails, because it has seen that no space is left. That is no event, since many programs only poll.
-    pub(super) const fn note_full_disk(&mut self, now: Time) {
-        self.disk_failed = Some(now);
     }
 
     pub(super) fn note_line(&mut self, line: &str, now: Time) {
@@ -145,11 +143,14 @@ impl Incarnation {
             || lines
                 .iter()
                 .any(|line| uncaught::names(line, Errno::EIO) || uncaught::names(line, Errno::ENOSPC));
+        let is_orderly = matches!(exit, Some(Exit::Status(_))) && report.is_none();
+        let disk_failed = self.disk_failed.max(self.saw_full_disk.filter(|_| is_orderly));
         ExitFacts {
             is_allowed: exit.is_some_and(|exit| launch.allows(exit)),
             announced,
             shortage: self.shortage,
-            disk_error_at: self.disk_failed.filter(|_| !still_reacts),
+            disk_error: disk_failed.map(|_| LastDiskError::Recent),
+            disk_error_at: disk_failed.filter(|_| !still_reacts),
             ..self.disk_facts(exit, now)
         }
     }

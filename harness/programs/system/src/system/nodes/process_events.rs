@@ -43,7 +43,7 @@ impl ProgramNode {
                 (ProcessEvent::Logged(line), _) => self.read(line, cx),
                 (ProcessEvent::Asked(_, words), Stage::Running(_)) => self.take_role(&words, cx),
                 (ProcessEvent::DiskFailed, _) => self.service.incarnation.note_disk_error(cx),
-                (ProcessEvent::SawFullDisk, _) => self.service.incarnation.note_full_disk(cx.elapsed()),
+                (ProcessEvent::SawFullDisk, _) => self.service.incarnation.saw_full_disk = Some(cx.elapsed()),
                 (ProcessEvent::NoDescriptor, _) => self.note_refused_descriptor(cx),
                 (ProcessEvent::Found(host), _) => self.warn_of_early_lookup(host, cx),
                 (ProcessEvent::OutOfMemory(name), _) => self.run_out_of_memory(&name, cx),
