@@ -227,7 +227,7 @@ impl Runner<'_> {
 }
 
 /// One item for each look at a running sweep. They end two seconds after the user has asked to stop, because a run can take minutes.
-fn patience(stoppable: &Stoppable) -> impl Iterator<Item = ()> {
+pub(crate) fn patience(stoppable: &Stoppable) -> impl Iterator<Item = ()> {
     let mut left = Duration::from_secs(2);
     std::iter::from_fn(move || {
         if stoppable.requested() {

@@ -133,7 +133,8 @@ fn suggested_commands_begin_with_the_name_that_was_typed() {
 #[test]
 #[cfg(target_os = "linux")]
 fn a_terminated_sweep_does_not_wait_for_a_long_run() {
-    let (results, error) = signalled("seeds = 1\nphases.chaos = '200h'\nworkload.kv.rate = 1", "-TERM");
+    let (results, error) =
+        signalled(&["run"], "seeds = 1\nphases.chaos = '200h'\nworkload.kv.rate = 1", "-TERM");
     assert!(error.contains("SIGTERM: stopping within"), "{error}");
     assert!(results.contains("INTERRUPTED, 1 seeds not run"), "{results}");
 }
@@ -141,24 +142,32 @@ fn a_terminated_sweep_does_not_wait_for_a_long_run() {
 #[test]
 #[cfg(target_os = "linux")]
 fn an_interrupted_sweep_does_not_wait_for_a_long_run() {
-    let (results, _) = signalled("seeds = 1\nphases.chaos = '200h'\nworkload.kv.rate = 1", "-INT");
+    let (results, _) = signalled(&["run"], "seeds = 1\nphases.chaos = '200h'\nworkload.kv.rate = 1", "-INT");
     assert!(results.contains("INTERRUPTED, 1 seeds not run"), "{results}");
 }
 
 #[test]
 #[cfg(target_os = "linux")]
+fn an_interrupted_hunt_does_not_wait_for_a_long_run() {
+    let (results, _) =
+        signalled(&["hunt", "--for=1h"], "phases.chaos = '200h'\nworkload.kv.rate = 1", "-INT");
+    assert!(results.contains("stopped; the same command continues with seed 0,"), "{results}");
+}
+
+#[test]
+#[cfg(target_os = "linux")]
 fn an_interrupted_scenario_is_not_called_a_failure() {
-    let (results, _) = signalled("seeds = 1_000_000_000_000\nworkload.kv.rate = 10", "-INT");
+    let (results, _) = signalled(&["run"], "seeds = 1_000_000_000_000\nworkload.kv.rate = 10", "-INT");
     assert!(results.contains("; 1 scenario INTERRUPTED\n") && !results.contains("as expected"), "{results}");
 }
 
-/// Both outputs of a sweep of Raft with these keys, which gets a signal as soon as a seed runs.
+/// Both outputs of a command for a scenario of Raft with these keys. It gets a signal as soon as a seed runs.
 #[cfg(target_os = "linux")]
-fn signalled(keys: &str, signal: &str) -> (String, String) {
+fn signalled(words: &[&str], keys: &str, signal: &str) -> (String, String) {
     let folder = tempfile::tempdir().unwrap();
     let scenario = format!("name = 'long'\nabout = 'It is stopped.'\nsystem = 'raft'\n{keys}");
     std::fs::write(folder.path().join("long.toml"), scenario).unwrap();
-    let mut sweep = command(&["run", "long.toml", "-j1"]);
+    let mut sweep = command(&[words, &["long.toml", "-j1"]].concat());
     let mut sweep = sweep.current_dir(&folder).stdout(Stdio::piped()).stderr(Stdio::piped()).spawn().unwrap();
     let process = sweep.id().to_string();
     let has_worker = || {

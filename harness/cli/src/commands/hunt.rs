@@ -97,8 +97,10 @@ impl Hunt {
         };
         explainer.review(&mut record.causes, has_changed)?;
         let mut progress = progress::Progress::new(std::time::Duration::from_secs(10));
+        let mut patience = crate::sweeps::patience(&stoppable);
         loop {
-            let has_ended = search.collect(&mut record).map_err(|problem| loaded.error(&problem))?;
+            let has_ended =
+                search.collect(&mut record, &mut patience).map_err(|problem| loaded.error(&problem))?;
             if let Some(real_files) = real_files {
                 record.add_files(real_files, &loaded.scenario);
             }

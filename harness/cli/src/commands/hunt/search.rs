@@ -19,8 +19,6 @@ use crate::{progress, stop};
 
 /// How often the results are collected.
 const INTERVAL: Duration = Duration::from_secs(1);
-/// After Ctrl-C, the current seeds get this long. With their tries, they can need minutes.
-const GRACE: Duration = Duration::from_secs(2);
 
 pub(super) struct Search {
     shared: Arc<Shared>,
@@ -33,8 +31,6 @@ pub(super) struct Search {
 #[derive(Default)]
 struct Shared {
     is_over: AtomicBool,
-    /// Whether the current seeds have had their time after Ctrl-C. A continued hunt runs them again.
-    is_abandoned: AtomicBool,
     results: Mutex<Results>,
     /// Why it has ended early: a file has changed.
     spoiled: OnceLock<String>,
@@ -66,11 +62,6 @@ impl Search {
                 thread::sleep(progress::REFRESH);
             }
             own.is_over.store(true, Ordering::Relaxed);
-            while Arc::strong_count(&own) > 1 && !stop::REQUESTED.load(Ordering::Relaxed) {
-                thread::sleep(progress::REFRESH);
-            }
-            thread::sleep(GRACE);
-            own.is_abandoned.store(true, Ordering::Relaxed);
         });
         let (own, sweep) = (Arc::clone(&shared), Sweep { seeds: record.next_seed..u64::MAX, jobs });
         let sweep = thread::spawn(move || {
@@ -109,9 +100,13 @@ impl Search {
 
     /// Waits a moment, and adds the new results to the record. Returns whether they are the last ones.
     #[allow(clippy::disallowed_methods, reason = "the user gives it real time")]
-    pub(super) fn collect(&self, record: &mut Record) -> Result<bool, Problem> {
-        let is_abandoned = || self.shared.is_abandoned.load(Ordering::Relaxed) || stop::is_overdue();
-        let (has_ended, called) = (|| self.sweep.is_finished() || is_abandoned(), Instant::now());
+    pub(super) fn collect(
+        &self,
+        record: &mut Record,
+        patience: &mut impl Iterator<Item = ()>,
+    ) -> Result<bool, Problem> {
+        let (mut has_ended, called) =
+            (|| self.sweep.is_finished() || patience.next().is_none(), Instant::now());
         while !has_ended() && called.elapsed() < INTERVAL {
             thread::sleep(progress::REFRESH);
         }
