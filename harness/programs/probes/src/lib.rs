@@ -6,7 +6,21 @@
 use std::collections::BTreeMap;
 use std::panic::{RefUnwindSafe, UnwindSafe};
 
+#[cfg(feature = "databases")]
+mod databases;
+
 /// All kinds of databases that have a probe.
+#[cfg(feature = "databases")]
+pub const KINDS: &[Kind] = &[
+    databases::postgres::KIND,
+    databases::mysql::KIND,
+    databases::redis::KIND,
+    databases::mongodb::KIND,
+    databases::etcd::KIND,
+];
+
+/// Without the feature `databases`, no database has a probe.
+#[cfg(not(feature = "databases"))]
 pub const KINDS: &[Kind] = &[];
 
 /// A kind of database.
