@@ -29,6 +29,8 @@ mod environment;
 mod networks;
 mod service;
 mod refusals;
+#[allow(dead_code)]
+mod openapi;
 mod scenario;
 pub mod internal;
 

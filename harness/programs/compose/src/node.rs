@@ -140,11 +140,8 @@ impl Node {
 
     /// `None` also if the value is null.
     pub(crate) fn get(&self, key: &str) -> Option<&Node> {
-        self.entries()
-            .ok()?
-            .iter()
-            .find(|(own, value)| own.name() == key && !value.is_null())
-            .map(|(_, value)| value)
+        let Value::Map(entries) = &self.value else { return None };
+        entries.iter().find(|(own, value)| own.name() == key && !value.is_null()).map(|(_, value)| value)
     }
 
     pub(crate) fn text_of(&self, key: &str) -> Result<Option<&str>> {

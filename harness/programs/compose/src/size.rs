@@ -12,6 +12,7 @@ const MOST_REFERENCES: usize = 100_000;
 
 /// What a project has produced so far.
 pub(crate) struct Size {
+    most_values: usize,
     values: Cell<usize>,
     references: Cell<usize>,
     pub(crate) bytes: Budget,
@@ -19,15 +20,19 @@ pub(crate) struct Size {
 
 impl Size {
     pub(crate) const fn new() -> Size {
-        Size { values: Cell::new(0), references: Cell::new(0), bytes: Budget::of(MOST_BYTES) }
+        Size::with_most_values(MOST_VALUES)
+    }
+
+    pub(crate) const fn with_most_values(most_values: usize) -> Size {
+        Size { most_values, values: Cell::new(0), references: Cell::new(0), bytes: Budget::of(MOST_BYTES) }
     }
 
     /// Counts values and bytes that the node `at` has added.
     pub(crate) fn add(&self, values: usize, bytes: usize, at: &Node) -> Result<()> {
         self.values.set(self.values.get().saturating_add(values));
-        if self.values.get() > MOST_VALUES {
+        if self.values.get() > self.most_values {
             let what = "counting each use of an alias, a service or a file";
-            return Err(at.error(format!("the project has more than {MOST_VALUES} values, {what}")));
+            return Err(at.error(format!("the project has more than {} values, {what}", self.most_values)));
         }
         self.bytes.spend(bytes).map_err(|why| at.error(why))
     }

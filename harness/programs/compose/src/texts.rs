@@ -15,7 +15,7 @@ pub(crate) fn error(name: &str, message: impl Into<String>) -> Diagnostics {
     Source::new(name, "").at(0..0, &Problem::new("", message)).into()
 }
 
-fn unreadable(path: &Path, at: Option<&Node>, why: &str) -> Diagnostics {
+pub(crate) fn unreadable(path: &Path, at: Option<&Node>, why: &str) -> Diagnostics {
     match at {
         Some(at) => at.error(format!("`{}` cannot be read: {why}", portable(path))),
         None => error(&portable(path), format!("the file cannot be read: {why}")),

@@ -20,12 +20,20 @@ pub const NULL_DEVICE: &str = "/dev/null";
 /// # Errors
 /// Why it cannot be read.
 pub fn bytes_of(path: &Path) -> Result<Vec<u8>, String> {
+    bytes_up_to(path, LARGEST_FILE)
+}
+
+/// The same as [`bytes_of`], with another limit for the size in bytes.
+///
+/// # Errors
+/// Why the file cannot be read.
+pub fn bytes_up_to(path: &Path, largest: u64) -> Result<Vec<u8>, String> {
     if path == Path::new(NULL_DEVICE) {
         return Ok(Vec::new());
     }
     let about = path.metadata().map_err(|it| it.to_string())?;
-    if !about.is_file() || about.len() > LARGEST_FILE {
-        return Err(format!("it is no regular file of at most {} MiB", LARGEST_FILE >> 20));
+    if !about.is_file() || about.len() > largest {
+        return Err(format!("it is no regular file of at most {} MiB", largest >> 20));
     }
     let bytes = std::fs::read(path).map_err(|it| it.to_string())?;
     let units = |unit: fn([u8; 2]) -> u16| {
