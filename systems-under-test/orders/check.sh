@@ -1,0 +1,17 @@
+#!/bin/bash
+# check.sh COMMAND ARGUMENTS...: `COMMAND run ARGUMENTS` must pass the correct version, and find each bug. Prints the CPU time of each run.
+set -eu
+command=$(realpath "$1")
+shift
+cd "$(dirname "$0")"
+TIMEFORMAT='%U s in programs, %S s in the kernel'
+for bug in '' dual-write no-idempotency-key no-timeout no-reconnect early-ack no-drain stale-cache; do
+  echo "BUG=$bug run $*"
+  status=0
+  time report=$(BUG=$bug "$command" run "$@" --no-shrink 2>&1) || status=$?
+  grep '^VIOLATED.*: ' <<<"$report" || true
+  if [ "$status" != "$((${#bug} > 0))" ]; then
+    echo "$report"
+    exit 1
+  fi
+done
