@@ -42,14 +42,14 @@ test *arguments:
 [group('everyday')]
 lint:
     .ci/tools python
-    shellcheck -x .ci/run .ci/nightly .ci/tools .ci/unpack-debs .ci/install-test .ci/cache .ci/dist/build .ci/dist/test .ci/releases/rustdoc-json harness/fleet/tests/slurm.sh harness/fleet/tests/slurm/*.sh systems-under-test/servers/*/*.sh harness/programs/system/tests/repeat.sh harness/engines/mini-redis/run
+    shellcheck -x .ci/run .ci/nightly .ci/tools .ci/unpack-debs .ci/install-test .ci/cache .ci/dist/build .ci/dist/test .ci/releases/rustdoc-json harness/fleet/tests/slurm.sh harness/fleet/tests/slurm/*.sh systems-under-test/servers/*/*.sh systems-under-test/orders/*.sh harness/programs/system/tests/repeat.sh harness/engines/mini-redis/run
     ruff format --no-cache --check {{scripts}}
-    ruff check --config .ci/ruff.toml --no-cache {{scripts}} harness/python harness/fleet/tests/slurm harness/programs systems-under-test/servers systems-under-test/shop systems-under-test/outages snapshots/inputs/networks scenarios/tests scenarios/benches
+    ruff check --config .ci/ruff.toml --no-cache {{scripts}} harness/python harness/fleet/tests/slurm harness/programs systems-under-test/servers systems-under-test/shop systems-under-test/outages systems-under-test/orders snapshots/inputs/networks snapshots/inputs/stack scenarios/tests scenarios/benches
     mypy --strict --cache-dir target/mypy {{scripts}}
     ruff format --config .ci/ruff.toml --no-cache --check harness/python
     mypy --strict --cache-dir target/mypy --python-version 3.10 harness/python
     mypy --strict --cache-dir target/mypy --python-version 3.11 harness/programs/system/benches scenarios/benches
-    for file in systems-under-test/servers/*/*.py systems-under-test/shop/*.py systems-under-test/outages/*/*.py; do mypy --strict --cache-dir target/mypy --python-version 3.11 --ignore-missing-imports $file || exit; done
+    for file in systems-under-test/servers/*/*.py systems-under-test/shop/*.py systems-under-test/outages/*/*.py systems-under-test/orders/layout.py; do mypy --strict --cache-dir target/mypy --python-version 3.11 --ignore-missing-imports $file || exit; done
     cargo fmt --all --check
     rustfmt --check --edition 2024 harness/plan/src/fault/*.rs harness/hosts/src/hosts/unsupported.rs harness/hosts/outside/tests/*.rs harness/hosts/outside/tests/*/*.rs
     cargo clippy --workspace --all-targets --features stormglass-pairs/pairs,stormglass-book/templates -- -D warnings
@@ -145,6 +145,13 @@ alerts-test:
 servers-test $STORMGLASS_PACKAGES=packages:
     .ci/tools packages servers npm gdb tshark registry
     STORMGLASS_TOOLS="$PWD/target/tools" cargo test --workspace --test suite -- --ignored servers:: images:: boots:: maelstrom:: weak:: thin_workloads:: docs::the_guide_to_ kept_failures::quick_ --skip images::outages::
+
+# Builds the images of an ordinary stack, and finds its seven bugs: `just orders driven.toml`. Needs Debian 12.
+[group('test')]
+orders *arguments='compose.yaml --test tests':
+    test -d target/orders/oci || systems-under-test/orders/images.sh target/orders
+    cargo run -q -- unpack oci:target/orders/oci
+    systems-under-test/orders/check.sh "${CARGO_TARGET_DIR:-target}/debug/stormglass" {{arguments}}
 
 # Compares how Stormglass and Compose read generated projects, and gives random texts to the readers of variables and commands.
 [group('test')]

@@ -40,6 +40,7 @@ nav:
           - guides/tutorial.md
           - guides/storage-engine.md
       - Real programs:
+          - guides/resilience.md
           - guides/compose.md
           - guides/outages.md
           - guides/pytest.md
@@ -123,6 +124,7 @@ nav:
           - reference/pytest.md
           - reference/system-calls.md
       - Containers:
+          - reference/resilience.md
           - reference/compose-files.md
           - reference/containers.md
           - reference/container-networks.md
@@ -174,3 +176,4 @@ nav:
       - decisions/scripts.md
       - decisions/search.md
       - decisions/programs.md
+      - decisions/stacks.md

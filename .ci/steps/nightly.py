@@ -101,6 +101,8 @@ def steps(seeds: str, drills: range) -> list[Step]:
         Step("slurm", "just fleet-slurm"),
         Step("compose/reading", "just compose-test"),
         Step("compose/outages", "just outages-test"),
+        Step("compose/orders-tests", "just orders"),
+        Step("compose/orders-commands", "just orders driven.toml"),
         Step("small/light", "just light-test --newest"),
         Step("small/hosts", "just hosts-test"),
         Step("small/linking", "just linking-test"),

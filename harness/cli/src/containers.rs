@@ -4,7 +4,7 @@ use std::io::Write;
 use std::path::Path;
 
 #[cfg(feature = "programs")]
-use stormglass_compose::internal::Files;
+use stormglass_compose::internal::{Files, Wanted};
 use stormglass_files::Source;
 use stormglass_files::internal::compose_files;
 use toml::Table;
@@ -16,9 +16,9 @@ use crate::exit::UsageError;
 pub(crate) enum Use {
     /// It runs with the usual faults.
     Alone,
-    /// A scenario extends it.
-    Base,
-    /// The same, but nothing is printed, because that scenario is only listed.
+    /// A scenario extends it, and may have a table `[stack]` …
+    Base { has_stack: bool },
+    /// … or nothing is printed, because that scenario is only listed.
     Listed,
 }
 
@@ -37,20 +37,26 @@ pub(crate) fn listed(name: &str) -> Option<Vec<&str>> {
 /// The scenario of a Compose file or a list of them, whose paths begin in `folder`; `None` for any other name. Its notes are printed.
 #[cfg(feature = "programs")]
 pub(crate) fn translated(folder: &Path, name: &Path, purpose: Use) -> Option<Result<Translated, UsageError>> {
+    let (name, suite) = name
+        .to_str()
+        .map(compose_files::without_suite)
+        .map_or((name, None), |(name, suite)| (Path::new(name), suite));
     let files = match name.to_str().and_then(listed) {
         Some(files) => Files::Listed(files.into_iter().map(|file| folder.join(file)).collect()),
         None if compose_files::is_compose(name) => Files::Named(folder.join(name)),
         None => return None,
     };
-    Some(translate(&files, purpose))
+    Some(translate(&files, purpose, suite))
 }
 
 /// The same for files that are known to be those of a project.
 #[cfg(feature = "programs")]
-pub(crate) fn translate(files: &Files, purpose: Use) -> Result<Translated, UsageError> {
+pub(crate) fn translate(files: &Files, purpose: Use, suite: Option<&str>) -> Result<Translated, UsageError> {
+    let has_stack = matches!(purpose, Use::Alone | Use::Base { has_stack: true });
+    let wanted = Wanted { has_storm: purpose == Use::Alone, has_stack, suite };
     let environment = stormglass_files::internal::variables::environment();
     let (translation, file) =
-        stormglass_compose::internal::translate(files, Path::new("."), environment, purpose == Use::Alone)
+        stormglass_compose::internal::translate(files, Path::new("."), environment, wanted)
             .map_err(|error| UsageError::new(error.to_string()))?;
     for note in translation.notes.iter().filter(|_| purpose != Use::Listed) {
         crate::output::notice(&format!("note: {}: {note}", file.display()));

@@ -1,8 +1,9 @@
-//! The option `-f`, which names Compose files in the place of a scenario.
+//! The option `-f`, which names Compose files in the place of a scenario, and `--test`, which names one of their services.
 //!
-//! All uses of it become [one word](compose_files) before the arguments are parsed, so commands see the name of a scenario as usual.
+//! All uses of them become [one word](compose_files) before the arguments are parsed, so commands see the name of a scenario as usual.
 
 use std::ffi::OsString;
+use std::ops::Range;
 
 use clap::error::ErrorKind;
 use clap::{Arg, ArgAction, Command};
@@ -11,6 +12,7 @@ use stormglass_files::internal::compose_files;
 use crate::invocation::quoted;
 
 const ID: &str = "compose-files";
+const SUITE: &str = "compose-test";
 /// The commands that take a Compose file. `run` is also the one of `fleet`.
 const COMMANDS: [&str; 10] =
     ["run", "hunt", "replay", "explain", "blame", "keep", "compare", "alerts", "compose", "unpack"];
@@ -22,17 +24,53 @@ pub(crate) fn add_to(command: Command) -> Command {
     }
     let help = "Use this Compose file as the scenario. If you repeat this option, later files override earlier ones. No other Compose files are read";
     let option = Arg::new(ID).short('f').long("file").value_name("FILE").action(ArgAction::Append);
-    command.arg(option.help(help).help_heading("Scenario options"))
+    let suite = Arg::new(SUITE).long("test").value_name("SERVICE").hide(command.get_name() == "alerts");
+    let suite = suite.help("Use the tests that this service of the Compose file runs as the workload");
+    command.args([option.help(help), suite].map(|it| it.help_heading("Scenario options")))
 }
 
 /// The arguments of the program with one word in the place of all uses of the option. They stay as they are if their command lacks it.
 pub(crate) fn replace(command: &Command, words: Vec<OsString>) -> Result<Vec<OsString>, clap::Error> {
-    let (others, files, place) = take(&words);
-    if files.is_empty() || !is_used(command, &words) {
-        return Ok(words);
+    let invalid = |why: String| clap::Error::raw(ErrorKind::InvalidValue, why);
+    let ((others, files, place), has_suite) =
+        (take(&words), suite_in(&words).is_some() && is_used(command, &words, SUITE));
+    let mut words = match files.is_empty() || !is_used(command, &words, ID) {
+        true => words,
+        false => {
+            [&others[..place], &[compose_files::joined(&files).map_err(invalid)?.into()], &others[place..]]
+                .concat()
+        }
+    };
+    let Some((range, suite)) = suite_in(&words).filter(|_| has_suite) else { return Ok(words) };
+    words.drain(range);
+    if suite_in(&words).is_some()
+        || suite.is_empty()
+        || !suite.chars().all(|it| it.is_ascii_alphanumeric() || "._-".contains(it))
+    {
+        return Err(invalid("`--test` takes the name of one service".to_owned()));
     }
-    let word = compose_files::joined(&files).map_err(|why| clap::Error::raw(ErrorKind::InvalidValue, why))?;
-    Ok([&others[..place], &[word.into()], &others[place..]].concat())
+    let is_project = |word: &str| {
+        !word.contains('=')
+            && (compose_files::is_compose(word.as_ref()) || compose_files::split(word).is_some())
+    };
+    let projects = words.iter_mut().filter(|word| word.to_str().is_some_and(is_project));
+    match projects.map(|word| word.push(format!("#{suite}"))).count() {
+        0 => Err(invalid(
+            "`--test` needs the name of a Compose file; a scenario names its suite with the key `stack.test`"
+                .to_owned(),
+        )),
+        _ => Ok(words),
+    }
+}
+
+/// The words of the first `--test`, and its value.
+fn suite_in(words: &[OsString]) -> Option<(Range<usize>, String)> {
+    words.iter().take_while(|word| *word != "--").enumerate().find_map(|(index, word)| {
+        match word.to_str()? {
+            "--test" => Some((index..index + 2, words.get(index + 1)?.to_string_lossy().into_owned())),
+            word => Some((index..index + 1, word.strip_prefix("--test=")?.to_owned())),
+        }
+    })
 }
 
 /// The name of the scenario in words that [`called`] has written.
@@ -43,16 +81,19 @@ pub(crate) fn name_in(words: &[String]) -> Option<String> {
 
 /// The words for a scenario on a command line.
 pub(crate) fn called(name: &str) -> String {
+    if let (files, Some(suite)) = compose_files::without_suite(name) {
+        return format!("{} --test {}", called(files), quoted(suite));
+    }
     match crate::containers::listed(name) {
         Some(files) => Vec::from_iter(files.into_iter().map(|file| format!("-f {}", quoted(file)))).join(" "),
         None => quoted(name),
     }
 }
 
-fn is_used(command: &Command, words: &[OsString]) -> bool {
+fn is_used(command: &Command, words: &[OsString], option: &str) -> bool {
     let Ok(matches) = command.clone().ignore_errors(true).try_get_matches_from(words) else { return false };
     let mut all = std::iter::successors(Some(&matches), |it| Some(it.subcommand()?.1));
-    all.any(|it| it.ids().any(|id| id == ID))
+    all.any(|it| it.ids().any(|id| id == option))
 }
 
 /// The other words, the values of the option, and the number of other words before its first use.

@@ -56,6 +56,9 @@ pub(crate) fn scenario_of(app: &App, origin: &Origin) -> Result<Box<dyn Case>, U
 
 /// A name or path that also holds in another clone of the project.
 pub(crate) fn portable(scenario: &str) -> String {
+    if let (files, Some(suite)) = compose_files::without_suite(scenario) {
+        return format!("{}#{suite}", portable(files));
+    }
     let here = std::env::current_dir().unwrap_or_default();
     let inside =
         |name: &str| Path::new(name).strip_prefix(&here).unwrap_or(name.as_ref()).display().to_string();

@@ -14,6 +14,7 @@ use stormglass_core::numbered::sort_by;
 use stormglass_explore::Registry;
 use stormglass_files::Source;
 use stormglass_files::composed::Composed;
+use stormglass_files::internal::compose_files::without_suite;
 use stormglass_plan::problem::{Problem, nearest};
 use stormglass_plan::scenario::Scenario;
 
@@ -284,7 +285,15 @@ impl Library {
         let neighbors = Neighbors::of(&path);
         // The error in a Compose file has its own place.
         let in_base = Cell::new(None);
-        let read_base = |path: &str| neighbors.read_base(path, Use::Base, &|error| in_base.set(Some(error)));
+        let names_stack = |it: &Source| {
+            it.text.contains("stack") && it.text.parse().is_ok_and(|it: toml::Table| it.contains_key("stack"))
+        };
+        let has_stack = Cell::new(names_stack(&source));
+        let read_base = |path: &str| {
+            let base = neighbors
+                .read_base(path, Use::Base { has_stack: has_stack.get() }, &|error| in_base.set(Some(error)));
+            base.inspect(|it| has_stack.set(has_stack.get() || names_stack(it)))
+        };
         let source = Composed::with_bases(source, &read_base, &|path| neighbors.read(path))
             .map_err(|errors| in_base.take().unwrap_or_else(|| errors.into()))?;
         let scenario = source.scenario(&registry.names())?;
@@ -330,7 +339,7 @@ fn is_missing(path: &Path) -> bool {
 
 /// Whether the word is the path of a file, or a list of Compose files.
 pub(crate) fn is_path(word: &str) -> bool {
-    Path::new(word).is_file() || containers::listed(word).is_some()
+    Path::new(word).is_file() || containers::listed(word).is_some() || without_suite(word).1.is_some()
 }
 
 /// Whether the word is a pattern such as `raft/bug-*`.

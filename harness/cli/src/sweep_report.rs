@@ -18,6 +18,7 @@ use clap::{Args, ValueEnum};
 use stormglass_core::sorted::SortedMap;
 use stormglass_explore::shrink::Effort;
 use stormglass_logging::Directives;
+use stormglass_report::resilience::Surveyed;
 use stormglass_report::sweeps::{self, ScenarioResult};
 use stormglass_report::{Outcome, Tally};
 
@@ -36,7 +37,7 @@ pub(crate) use recorded::recorded_tally;
 pub(crate) use result::SweepResult;
 
 /// Writes results in a format for other programs.
-type Writer = fn(&[ScenarioResult<'_>]) -> String;
+type Writer = fn(&[ScenarioResult<'_>], &[Option<Surveyed<'_>>]) -> String;
 
 /// The options of commands that report results.
 #[derive(Clone, Debug, Default, Args)]
@@ -44,7 +45,7 @@ pub(crate) struct ReportOptions {
     /// Choose the output format
     #[arg(long, value_enum, default_value_t, help_heading = "Output options")]
     pub(crate) format: ReportFormat,
-    /// Also write HTML pages into this folder: an overview, and a space-time diagram for each kind of failure
+    /// Also write HTML pages into this folder: an overview, the resilience report of each stack, and a space-time diagram for each kind of failure
     #[arg(long, value_name = "FOLDER", help_heading = "Output options")]
     pub(crate) html: Option<PathBuf>,
     /// Print every claim, and the tables of checks, conditions and figures
@@ -81,12 +82,13 @@ impl ReportOptions {
     fn writer(&self) -> Result<Option<Writer>, UsageError> {
         match self.format {
             ReportFormat::Text => Ok(None),
-            ReportFormat::Json => Ok(Some(sweeps::json_lines)),
+            ReportFormat::Json => Ok(Some(sweeps::json_lines_with)),
             #[cfg(feature = "junit")]
-            ReportFormat::Junit => Ok(Some(sweeps::junit)),
+            ReportFormat::Junit => Ok(Some(sweeps::junit_with)),
             #[cfg(not(feature = "junit"))]
             ReportFormat::Junit => self.check().map(|()| None),
-            ReportFormat::Github => Ok(Some(sweeps::github)),
+            ReportFormat::Github => Ok(Some(|results, _| sweeps::github(results))),
+            ReportFormat::Markdown => Ok(Some(sweeps::markdown)),
         }
     }
 }
@@ -102,6 +104,8 @@ pub(crate) enum ReportFormat {
     Junit,
     /// Annotations that GitHub shows next to the scenario file
     Github,
+    /// Markdown for a pull request
+    Markdown,
 }
 
 /// The rows of the table of results.
@@ -159,8 +163,9 @@ impl SweepReport<'_> {
         let totals = self.totals(results, side_failures);
         #[cfg(feature = "report")]
         if let Some(folder) = &self.options.html {
-            let file = overview::write(folder, &totals, (results, side_failures), &pages)?;
+            let (file, reports) = overview::write(folder, &totals, (results, side_failures), &pages)?;
             if writer.is_none() {
+                reports.iter().try_for_each(|file| print(out, &format!("\n report   {}", file.display())))?;
                 print(out, &format!("\n overview {}", file.display()))?;
             }
         }
@@ -215,6 +220,7 @@ impl SweepReport<'_> {
         pages: &mut FailurePages<'_>,
         out: &mut dyn Write,
     ) -> Result<(), UsageError> {
+        let surveys = Vec::from_iter(results.iter().map(|result| pages.surveyed(result)));
         let results = results.iter().map(|result| pages.scenario_result(result));
         let results = results.chain(side_failures.iter().map(|failure| Ok(failure.result())));
         let tally = &Tally::default();
@@ -225,7 +231,7 @@ impl SweepReport<'_> {
         let stale =
             self.stale_plans.iter().map(|plan| Ok(ScenarioResult { outcome: Outcome::Ok, ..plan.result() }));
         let results = results.chain(not_run).chain(stale);
-        let text = write(&results.collect::<Result<Vec<_>, _>>()?);
+        let text = write(&results.collect::<Result<Vec<_>, _>>()?, &surveys);
         out.write_all(text.as_bytes()).map_err(|error| not_printed(&error))
     }
 
@@ -241,7 +247,21 @@ impl SweepReport<'_> {
             .then(|| format!("{} NOT fully checked", count(self.partly_checked_plans, "kept plan")));
         let stale = (!self.stale_plans.is_empty())
             .then(|| format!("{} STALE", count(self.stale_plans.len(), "kept plan")));
-        alerts.into_iter().chain(files).chain(plans).chain(stale).chain(beyond::total(results)).collect()
+        let gaps: usize = results.iter().flat_map(|result| &result.resilience).map(|it| it.gaps.len()).sum();
+        let gaps =
+            (gaps > 0).then(|| format!("{} of the resilience report NOT MEASURED", count(gaps, "part")));
+        let objectives = results.iter().any(SweepResult::has_unchecked_objectives);
+        let objectives = objectives
+            .then(|| "objectives NOT CHECKED, because only a resilience report has their figures".to_owned());
+        alerts
+            .into_iter()
+            .chain(objectives)
+            .chain(gaps)
+            .chain(files)
+            .chain(plans)
+            .chain(stale)
+            .chain(beyond::total(results))
+            .collect()
     }
 
     /// Says so if no request was sent, or no failover happened. The tour of the shipped scenarios has drills of both kinds on purpose.
@@ -270,6 +290,9 @@ impl SweepReport<'_> {
         pages: &mut FailurePages<'_>,
         out: &mut dyn Write,
     ) -> Result<(), UsageError> {
+        for surveyed in results.iter().filter_map(|result| pages.surveyed(result)) {
+            print(out, &format!("{}\n", surveyed.text()))?;
+        }
         match self.rows {
             Rows::Systems { .. } => summary::print_unexpected(results, out)?,
             Rows::Scenarios { faults } => claims::print_scenarios(

@@ -1,6 +1,7 @@
 //! Runs the seeds of all scenarios, one scenario after another.
 
 pub(crate) mod script_tests;
+mod survey;
 
 use std::ops::{ControlFlow, Range};
 use std::sync::atomic::Ordering;
@@ -33,6 +34,8 @@ pub(crate) struct PreparedSweep {
     pub(crate) loaded: Loaded,
     pub(crate) case: Box<dyn Case>,
     pub(crate) seeds: Range<u64>,
+    /// Whether the experiments of a resilience report run first.
+    pub(crate) surveys: bool,
 }
 
 /// When the sweep of a scenario ends.
@@ -107,18 +110,13 @@ impl Runner<'_> {
             progress = progress.only_on_terminal();
         }
         let mut results = Vec::new();
-        for PreparedSweep { loaded, case, seeds } in sweeps {
+        for PreparedSweep { loaded, case, mut seeds, surveys } in sweeps {
             if self.stoppable.requested() {
                 break;
             }
-            // A search for an expected violation can end with any seed.
-            if loaded.scenario.expect.is_ok() || self.until == Until::LastSeed {
-                estimate_time(&mut progress, &Sweep { seeds: seeds.clone(), jobs: self.jobs }, &*case);
-            }
-            let (case, count) = (Arc::<dyn Case>::from(case), seeds.end - seeds.start);
+            let case = Arc::<dyn Case>::from(case);
             let (announces, mut announced) = (self.announces, 0);
-            let mut show = |tally: &Tally| {
-                progress.show(&loaded.scenario.name, tally);
+            let mut announce_new = |tally: &Tally| {
                 let Some(caller) = announces.filter(|_| loaded.scenario.expect.is_ok()) else { return };
                 for FailureGroup { first, .. } in
                     tally.failure_groups.groups().iter().take(ANNOUNCED).skip(announced)
@@ -133,11 +131,33 @@ impl Runner<'_> {
                 loaded.called.clone(),
                 loaded.file().map(str::to_owned),
             );
+            if surveys {
+                survey::run(&case, &mut result, (self.jobs, self.stoppable), &mut announce_new)
+                    .map_err(|problem| loaded.error(&problem))?;
+                // After a violation, a storm would find the same with more faults.
+                if result.tally.violated > 0 || loaded.scenario.nemesis.is_none() {
+                    seeds.end = seeds.start;
+                }
+                progress.add_seeds(result.tally.runs);
+            }
+            // A search for an expected violation can end with any seed.
+            if (loaded.scenario.expect.is_ok() || self.until == Until::LastSeed) && !surveys {
+                estimate_time(&mut progress, &Sweep { seeds: seeds.clone(), jobs: self.jobs }, &*case);
+            }
+            let (experiments, planned) =
+                (result.tally.runs, result.resilience.as_ref().map_or(0, |it| it.planned as u64));
+            let count = planned + (seeds.end - seeds.start);
+            let mut show = |tally: &Tally| {
+                progress.show(&loaded.scenario.name, tally);
+                announce_new(tally);
+            };
             result.case = case.shared();
             let mut explain = self.explain.filter(|_| case.is_costly() && loaded.scenario.expect.is_ok());
-            loop {
-                let (rest, tally) =
-                    (seeds.start + result.tally.runs..seeds.end, mem::take(&mut result.tally));
+            while !surveys || !seeds.is_empty() && !self.stoppable.requested() {
+                let (rest, tally) = (
+                    seeds.start + (result.tally.runs - experiments)..seeds.end,
+                    mem::take(&mut result.tally),
+                );
                 result.tally = self
                     .sweep(
                         results.len(),

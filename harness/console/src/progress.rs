@@ -17,7 +17,8 @@ pub const REFRESH: Duration = Duration::from_millis(100);
 /// The longest time between two lines in a log.
 const LONGEST_SILENCE: Duration = Duration::from_secs(120);
 /// When a sweep writes its first line into a log.
-const LONG_SWEEP: Duration = Duration::from_secs(10);
+#[doc(hidden)]
+pub const LONG_SWEEP: Duration = Duration::from_secs(10);
 /// Fewer runs say too little about the time that a seed takes.
 const FEWEST_RUNS: u64 = 8;
 
@@ -149,6 +150,12 @@ impl SweepProgress {
     pub fn show(&mut self, scenario: &str, tally: &Tally) {
         let text = self.text(scenario, tally, self.progress.began.elapsed());
         self.progress.show(&text);
+    }
+
+    /// There are this many further runs.
+    #[doc(hidden)]
+    pub const fn add_seeds(&mut self, more: u64) {
+        self.seeds = self.seeds.saturating_add(more);
     }
 
     /// Adds a sweep that has ended. The seeds that it skipped took no time, so they do not count.

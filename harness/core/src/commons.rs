@@ -31,6 +31,9 @@ pub struct Commons {
     /// The orders of faults that nodes carry out themselves.
     #[doc(hidden)]
     pub platform: Platform,
+    /// The run ends after the step, because all is judged.
+    #[doc(hidden)]
+    pub ends_run: bool,
 }
 
 /// Something that a program has done.
@@ -70,6 +73,7 @@ impl Commons {
     pub const fn has_requests(&self) -> bool {
         !self.woken.is_empty()
             || self.quiet.is_some()
+            || self.ends_run
             || !self.noticed.is_empty()
             || !self.platform.outcomes.is_empty()
     }

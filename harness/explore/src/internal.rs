@@ -10,17 +10,24 @@ pub use stormglass_subject::internal::{boot_progress, log_lines};
 use crate::case::Case;
 pub use crate::host_names::HostNames;
 pub use crate::identity::Identity;
-pub use crate::judging::evidence::{ASSERTIONS, FAILOVER, REQUESTS, each_bound};
+pub use crate::judging::evidence::{ASSERTIONS, FAILOVER, NO_REQUEST, REQUESTS, each_bound};
 pub use crate::keep::{Evidence, FailedRun, Kept, KeptFile, Origin, Renewed, Tested, Tuning, Written};
-pub use crate::prepare::Plans;
 pub use crate::prepare::search::is_try;
 pub use crate::prepare::searching::Searching;
+pub use crate::prepare::survey::{Conducted, Lab, Survey};
+pub use crate::prepare::{Look, Plans};
 pub use crate::real_files::RealFiles;
 use crate::report::Report;
 use crate::run::panics::catch_panic;
 pub use crate::search::counts::SearchCounts;
+pub use crate::survey::{has_survey, is_experiment, run_survey, with_survey};
 use crate::sweep::Sweep;
 pub use crate::sweep::script_tests::run_tests;
+
+/// The result of a survey.
+pub mod resilience {
+    pub use crate::resilience::*;
+}
 
 /// Runs code of the user. Its panic is not printed.
 ///

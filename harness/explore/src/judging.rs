@@ -124,7 +124,7 @@ impl Trial {
         let measures = (self.setup.measures || plan.availability.is_some()).then(|| {
             if !self.setup.subject.has_requests() {
                 let reason =
-                    "test commands are not requests, so only a [client] can measure the service".to_owned();
+                    "only a [client] can measure the service in this way, and not test commands or the users of a stack".to_owned();
                 return Err(Undecided { check: AVAILABILITY.name.to_owned(), reason });
             }
             let missing = self.missing_writes(&run, &outline);

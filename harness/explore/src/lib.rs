@@ -21,6 +21,8 @@ mod pattern;
 mod identity;
 mod host_names;
 mod real_files;
+#[allow(missing_docs, reason = "its items are internal")]
+mod resilience;
 mod prepare;
 mod run;
 mod judging;
@@ -32,6 +34,7 @@ pub mod subject;
 mod keep;
 pub mod registry;
 pub mod sweep;
+mod survey;
 pub mod failure_groups;
 #[cfg(feature = "command")]
 pub mod availability_model;

@@ -12,6 +12,8 @@ mod scenario;
 pub(crate) mod search;
 pub(crate) mod searching;
 mod support;
+#[allow(missing_docs, reason = "its items are internal")]
+pub(crate) mod survey;
 mod trial;
 mod watch;
 mod written;
@@ -29,6 +31,7 @@ pub(crate) use known::WHOLE_MESSAGE;
 pub(crate) use saved::Saved;
 pub(crate) use support::{check as check_engine, check_plan};
 pub(crate) use trial::{Contrast, Setup, Trial};
+pub use watch::Look;
 pub(crate) use watch::Watch;
 
 /// A scenario or a saved plan that fits its system.
@@ -44,6 +47,7 @@ pub(crate) struct Prepared {
     /// The plans of recent seeds whose settle phase may end early.
     pub(crate) settled: Arc<promise::RecentSeeds<Arc<OpenPlan>>>,
     pub(crate) rounds: Arc<search::Rounds>,
+    pub(crate) surveyed: Option<Arc<survey::Surveyed>>,
     /// What migrations changed, and what has no effect.
     pub(crate) warnings: Vec<String>,
 }

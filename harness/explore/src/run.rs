@@ -18,6 +18,7 @@ use std::sync::Arc;
 use stormglass_core::internal::event::Event;
 use stormglass_core::time::Time;
 use stormglass_core::trace::{Logs, Trace};
+use stormglass_core::verdict::Verdict;
 #[cfg(feature = "command")]
 use stormglass_logging::Listener;
 use stormglass_plan::engine::Tracing;
@@ -26,18 +27,28 @@ use stormglass_plan::probe::Probe;
 use stormglass_subject::internal::take_events;
 use stormglass_subject::{FinishedRun, Simulation};
 
-use crate::prepare::Trial;
+use crate::prepare::{Trial, survey};
 use panics::catch_panic;
 
-/// Runs the plan to its end. Also returns the events of its trace, and the plan as its script has left it. The probe is only for other engines than the kernel.
+/// The story of a system is about its first fault, so it fits a plan with at most this many.
+const TOLD: usize = 2;
+
+/// What only a run with a trace has.
+pub(crate) struct Traced {
+    pub(crate) events: Vec<Event>,
+    /// As [`AnySystem::story`](stormglass_subject::AnySystem::story).
+    pub(crate) story: Vec<(Time, String)>,
+}
+
+/// Runs the plan to its end. Also returns its trace, and the plan as its script has left it. The probe is only for other engines than the kernel.
 pub(crate) fn run(
     trial: &Trial,
     tracing: Tracing,
     probe: Probe,
-) -> (FinishedRun, Vec<Event>, Option<Arc<OpenPlan>>) {
+) -> (FinishedRun, Traced, Option<Arc<OpenPlan>>) {
     let Trial { setup, system, closed, .. } = trial;
     let watch = || watchdog::watch(trial);
-    let (mut events, mut scripted) = (Vec::new(), None);
+    let (mut events, mut scripted, mut story) = (Vec::new(), None, Vec::new());
     let run = match &setup.engine {
         Some(engine) => {
             let _watched = watch();
@@ -58,11 +69,27 @@ pub(crate) fn run(
                     simulation.run_until(Time::MAX);
                     scripted = simulation.scripted_plan();
                 }
+                if let Some(look) = trial.watch.as_ref().and_then(|watch| watch.look.as_ref()) {
+                    simulation.run_until(Time::MAX);
+                    look(&mut *simulation);
+                }
+                let is_experiment = trial.watch.is_none() && setup.tried.and_then(survey::index_of).is_some();
+                if (tracing != Tracing::Off || is_experiment)
+                    && system.facts().has_operating_system
+                    && trial.plan.faults.len() <= TOLD
+                {
+                    simulation.run_until(Time::MAX);
+                    let violations = simulation.verdicts().iter().filter_map(Verdict::violation);
+                    let until = violations
+                        .filter(|it| setup.checks.as_ref().is_none_or(|names| names.contains(&it.check)))
+                        .find_map(|it| it.at);
+                    story = setup.subject.story(&mut *simulation, until.unwrap_or(Time::MAX));
+                }
                 simulation.finish_into(&mut events)
             })
         }),
     };
-    (run, events, scripted)
+    (run, Traced { events, story }, scripted)
 }
 
 /// The trial that [describes](Trial::as_run) the run of this one. With a script, that takes a run.

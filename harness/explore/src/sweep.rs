@@ -67,7 +67,7 @@ impl Sweep {
     }
 
     /// Calls `run` on the workers for each number of `seeds`. If they are grouped, a worker stays with one group. The boots stay with the case.
-    fn run_in_order(
+    pub(crate) fn run_in_order(
         &self,
         case: &dyn Case,
         is_grouped: bool,

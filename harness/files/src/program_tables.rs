@@ -5,7 +5,7 @@
 pub const SYSTEM: &str = "programs";
 
 /// The settings that a file has at its top level.
-pub(crate) const TABLES: [&str; 4] = ["program", "client", "script", "change"];
+pub(crate) const TABLES: [&str; 5] = ["program", "client", "script", "stack", "change"];
 
 /// Whether this is the name of the system whose settings are these tables.
 pub(crate) fn is_named(system: &str) -> bool {

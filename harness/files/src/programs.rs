@@ -1,6 +1,6 @@
 //! The settings of the system `programs`, which runs unmodified Linux programs as nodes.
 //!
-//! A scenario has them in the tables `[program.NAME]`, `[client]`, `[script]` and `[[change]]`. They are read into its `params`, so plans contain them too.
+//! A scenario has them in the tables `[program.NAME]`, `[client]`, `[script]`, `[stack]` and `[[change]]`. They are read into its `params`, so plans contain them too.
 //!
 //! # Placeholders
 //!
@@ -35,7 +35,11 @@ mod hosts;
 pub mod inputs;
 mod judging;
 mod outline;
+#[allow(missing_docs, reason = "only plans have it")]
+#[doc(hidden)]
+pub mod rehearsed;
 mod script;
+mod stack;
 mod tables;
 mod workload;
 
@@ -59,6 +63,8 @@ pub use judging::SetUp;
 pub use judging::{Checker, RoleBounds};
 pub use outline::outline;
 pub use script::Script;
+#[doc(hidden)]
+pub use stack::{Database, Entry, Objective, Stack, UserRequest};
 pub(crate) use tables::{add_tables, complete};
 pub(crate) use workload::unknown as unknown_workload;
 pub use workload::{
@@ -86,6 +92,10 @@ pub struct Settings {
     /// The command that drives the faults.
     #[cfg_attr(feature = "scenarios", schemars(skip))]
     pub script: Option<Script>,
+    /// The users, tests and objectives of services without a client.
+    #[cfg_attr(feature = "scenarios", schemars(skip))]
+    #[doc(hidden)]
+    pub stack: Option<Stack>,
     /// In a saved plan: the test in Rust whose closures its hosts run.
     #[cfg_attr(feature = "scenarios", schemars(skip))]
     #[doc(hidden)]
@@ -149,6 +159,7 @@ impl Settings {
         if let Some((client, written)) = read.client.as_ref().zip(params.get("client")) {
             client.check(written, &read.program)?;
         }
+        read.stack.iter().try_for_each(|stack| stack.check(&read.program))?;
         Ok(read)
     }
 }

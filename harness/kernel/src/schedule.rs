@@ -77,6 +77,10 @@ impl<S: System> Schedule<S> {
         Schedule { now: Time::ZERO, salt: 0, after_boot: None, queue: Queue::for_hosts(hosts) }
     }
 
+    pub(crate) fn clear(&mut self, hosts: usize) {
+        self.queue = Queue::for_hosts(hosts);
+    }
+
     #[inline(always)]
     pub(crate) const fn now(&self) -> Time {
         self.now

@@ -1,4 +1,4 @@
-//! Writes synthetic pages into a folder, for the browser tests: a small one, one with markup in its text, and large ones.
+//! Writes synthetic pages into a folder, for the browser tests: a small one, one with markup in its text, large ones, and resilience reports.
 
 use std::error::Error;
 use std::fs::{self, File};
@@ -6,9 +6,15 @@ use std::io::{BufWriter, Write};
 use std::path::PathBuf;
 
 use stormglass_core::milestone::{Milestone, MilestoneKind};
+use stormglass_core::random::Seed;
 use stormglass_core::time::Time;
+use stormglass_core::verdict::Verdict;
 use stormglass_explore::incident::Incident;
+use stormglass_explore::internal::resilience::{
+    Edge, Experiment, ExperimentKind, Measured, ServiceFault, TestResult,
+};
 use stormglass_plan::scenario::Scenario;
+use stormglass_report::resilience::{Resilience, Surveyed, html};
 use stormglass_report::{Failure, Page, incident_page};
 
 #[path = "../tests/suite/synthetic_run.rs"]
@@ -36,5 +42,45 @@ fn main() -> Result<(), Box<dyn Error>> {
         incident_page(&Page { failure, recording: &recording, blame: None }, &incident, &mut out)?;
         out.flush()?;
     }
+    let resilience = &resilience();
+    let stacks = ["old", "new"].map(|name| Surveyed { name, resilience, replay: MARKUP.to_owned() });
+    fs::write(folder.join("resilience.html"), html(MARKUP, MARKUP, &stacks[..1]))?;
+    fs::write(folder.join("resilience-compared.html"), html(MARKUP, MARKUP, &stacks))?;
     Ok(())
+}
+
+/// Two web servers that need their database.
+fn resilience() -> Resilience {
+    let (markup, services) = (|| MARKUP.to_owned(), [("web", 2), ("db", 1)]);
+    let cells = services.iter().flat_map(|(service, _)| ServiceFault::ALL.map(|fault| (*service, fault)));
+    let experiments = (1..).zip(cells).map(|(seed, (service, fault))| Experiment {
+        seed: Seed(seed),
+        kind: ExperimentKind::Cell(service.to_owned(), fault),
+        title: format!("`{service}` is {}", fault.words()),
+        verdict: Verdict::Ok,
+        measured: Some(Measured {
+            requests: 9,
+            failed: 1,
+            errors: vec![(markup(), markup(), 1)],
+            unavailable: Vec::from_iter((service == "db").then(markup)),
+            ..Measured::default()
+        }),
+        tests: vec![(markup(), TestResult::Passed)],
+        warnings: vec![markup()],
+        story: vec![(Time::ZERO, format!("fault: {service}")), (Time::ZERO, markup())],
+    });
+    Resilience {
+        services: services.map(|(name, containers)| (name.to_owned(), containers)).to_vec(),
+        edges: vec![Edge {
+            from: "web".to_owned(),
+            to: "db".to_owned(),
+            port: 1,
+            calls: 1,
+            requests: vec![markup()],
+        }],
+        gaps: vec![markup()],
+        planned: 10,
+        experiments: experiments.collect(),
+        ..Resilience::default()
+    }
 }

@@ -65,6 +65,13 @@ struct Compared<'c> {
 }
 
 impl Comparison {
+    /// The result of each variant, on one line.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn results(&self) -> String {
+        Vec::from_iter(self.variants.iter().map(|it| format!("{}: {}", it.label, it.result()))).join(" · ")
+    }
+
     /// All figures in alphabetical order. Figures with the same name but different units stay apart.
     fn figures(&self) -> Vec<Compared<'_>> {
         let mut all: Vec<Compared<'_>> = Vec::new();

@@ -7,6 +7,9 @@
 pub use stormglass_story::command_line;
 pub mod comparison;
 mod figures_json;
+#[doc(hidden)]
+#[allow(missing_docs, reason = "its items are internal")]
+pub mod resilience;
 pub mod snapshot;
 #[cfg(feature = "html")]
 pub mod overview;

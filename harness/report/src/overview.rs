@@ -35,6 +35,8 @@ pub struct Sweep {
     /// The number of conditions and points that were never reached, and of all. A drill has none.
     reach: (usize, usize),
     claims: Claims,
+    /// The name of the page with its resilience report.
+    resilience: Option<String>,
     failures: Vec<Failure>,
     tables: Vec<Table>,
 }
@@ -123,6 +125,7 @@ impl Sweep {
             verdicts: [tally.ok, tally.violated, tally.unknown],
             reach,
             claims: if tally.settled() { Claims::default() } else { tally.claims(scenario) },
+            resilience: None,
             failures: Vec::new(),
             tables,
         }
@@ -134,6 +137,12 @@ impl Sweep {
             Status::NotJudged | Status::Undecided => "lost",
             Status::Violated => "bad",
         }
+    }
+
+    /// Links to its resilience report in the same folder.
+    #[doc(hidden)]
+    pub fn add_resilience(&mut self, file: String) {
+        self.resilience = Some(file);
     }
 
     /// Adds failures beyond the promise, with the command that replays the first.

@@ -4,6 +4,7 @@ mod github;
 #[cfg(feature = "junit")]
 mod junit;
 mod lines;
+mod markdown;
 
 use stormglass_core::random::Seed;
 use stormglass_core::verdict::Verdict;
@@ -14,7 +15,12 @@ pub use crate::compat::sweeps::*;
 pub use github::github;
 #[cfg(feature = "junit")]
 pub use junit::junit;
+#[cfg(feature = "junit")]
+#[doc(hidden)]
+pub use junit::junit_with;
 pub use lines::json_lines;
+#[doc(hidden)]
+pub use {lines::json_lines_with, markdown::markdown};
 
 use crate::result::{Outcome, Tally};
 

@@ -118,6 +118,9 @@ pub fn failure_page(failure: &Failure<'_>) -> String {
                 indent(&mut page, &format!("NOT FULLY CHECKED: {reason}"));
             }
             checked.warnings().iter().for_each(|warning| indent(&mut page, warning));
+            if !shown.timeline.is_empty() {
+                page.extend(["\n", &timeline_text(&shown.timeline)]);
+            }
             shown.expected_loss.iter().for_each(|loss| indent(&mut page, &format!("expected loss: {loss}")));
         }
         Verdict::Unknown(Undecided { check, reason }) => {

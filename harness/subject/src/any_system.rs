@@ -172,6 +172,12 @@ pub trait AnySystem: Send + Sync {
         Vocabulary::default()
     }
 
+    /// Tells a finished run in the terms of its application, up to a time and without its faults. By default, it has no such story.
+    #[doc(hidden)]
+    fn story(&self, _run: &mut dyn Simulation, _until: Time) -> Vec<(Time, String)> {
+        Vec::new()
+    }
+
     /// Whether its operations are requests to the service, from which availability can be measured.
     #[doc(hidden)]
     fn has_requests(&self) -> bool {

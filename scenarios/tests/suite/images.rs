@@ -13,6 +13,7 @@ mod privileges;
 mod released;
 mod secrets;
 mod several_files;
+mod stacks;
 mod warnings;
 
 use std::fs;

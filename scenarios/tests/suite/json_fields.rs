@@ -94,6 +94,7 @@ fn the_documented_names_are_those_in_the_code() {
     let macros = [
         "report/src/sweeps/lines.rs",
         "report/src/comparison/json.rs",
+        "report/src/resilience/json.rs",
         "report/src/figures_json.rs",
         "story/src/claims/claim.rs",
         "cli/src/commands/check/page.rs",

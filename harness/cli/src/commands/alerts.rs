@@ -115,7 +115,7 @@ impl Alerts {
                 check.added_to(loaded.case_without_alerts(&app.registry)?, promtool.clone(), Seed(0), 1);
             let seeds = self.seeds.clone().unwrap_or_else(|| loaded.scenario.seed_range());
             case.start(Seed(seeds.start)).map_err(|problem| loaded.error(&problem))?;
-            prepared.push(PreparedSweep { loaded, case, seeds });
+            prepared.push(PreparedSweep { loaded, case, seeds, surveys: false });
         }
         let stoppable = stop::stoppable();
         let results = sweeps::run_all(prepared, Until::Found, self.jobs.get(), &stoppable)?;

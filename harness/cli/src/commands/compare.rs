@@ -9,8 +9,10 @@ use std::ops::Range;
 use std::path::{Path, PathBuf};
 
 use clap::{Args, ValueEnum};
+use stormglass_explore::internal::has_survey;
 use stormglass_files::Override;
 use stormglass_report::comparison::{Comparison, Parameter, Variant};
+use stormglass_report::resilience::{self, Surveyed};
 
 use crate::app::App;
 use crate::args::{Jobs, seeds};
@@ -19,14 +21,14 @@ use crate::library::Loaded;
 use crate::output::{notice, print};
 use crate::sweep_report::SweepResult;
 use crate::sweeps::{self, PreparedSweep, Until};
-use crate::{files, slow_build, stop};
+use crate::{containers, files, slow_build, stop};
 
 use figure_names::FigureNames;
 use grid::{Grid, Variants};
 
 /// Run several designs with the same seeds, and show their figures side by side
 ///
-/// The figures include availability, latency, RPO, RTO and the number of machines.
+/// The figures include availability, latency, RPO, RTO and the number of machines. For Compose files, they are the cells of their resilience reports.
 #[derive(Debug, Args)]
 #[command(after_help = "
     # Compare three sizes of a cluster.
@@ -81,17 +83,22 @@ impl Compare {
         let seeds: Vec<Range<u64>> = scenarios.iter().map(|one| self.seeds_of(one, &scenarios)).collect();
         let mut prepared = Vec::new();
         for (loaded, seeds) in scenarios.into_iter().zip(seeds.clone()) {
-            prepared.push(PreparedSweep { case: loaded.case(&app.registry)?.measuring(), loaded, seeds });
+            containers::prepare(&loaded.scenario.params)?;
+            let case = loaded.case(&app.registry)?;
+            // The users of a stack measure it themselves.
+            let (surveys, case) = if has_survey(&*case) { (true, case) } else { (false, case.measuring()) };
+            prepared.push(PreparedSweep { loaded, case, seeds, surveys });
         }
         self.html.as_deref().map_or(Ok(()), check_page)?;
         slow_build::warn(app, prepared.iter().map(|sweep| (&sweep.loaded.scenario, &sweep.seeds)));
         figure_names::check_early(&self.figures, &prepared)?;
         let stoppable = stop::stoppable();
-        let results = sweeps::run_all(prepared, Until::LastSeed, self.jobs.get(), &stoppable)?;
+        let mut results = sweeps::run_all(prepared, Until::LastSeed, self.jobs.get(), &stoppable)?;
         let status = sweeps::exit_status(&results, ExitStatus::Ok, stoppable.requested());
         if results.len() < labels.len() {
             notice(&format!("stopped; not started: {}", labels[results.len()..].join(", ")));
         }
+        let resiliences = Vec::from_iter(results.iter_mut().map(|result| result.resilience.take()));
         let variants = results.into_iter().zip(labels).zip(seeds).map(|((result, label), seeds)| {
             let SweepResult { scenario, called, tally, .. } = result;
             // A system knows best how to measure itself: its figures replace common ones of the same name.
@@ -103,7 +110,14 @@ impl Compare {
         let mut comparison = Comparison { title, variants: variants.collect() };
         // Only now all names of figures are known. A wrong one must not cost the results.
         let selected = self.select_figures(&mut comparison);
-        self.report(&comparison, parameter.as_ref(), out)?;
+        let surveys = comparison.variants.iter().zip(&resiliences).filter_map(|(variant, resilience)| {
+            Some(Surveyed {
+                name: &variant.label,
+                resilience: resilience.as_ref()?,
+                replay: variant.replay.clone(),
+            })
+        });
+        self.report((&comparison, &Vec::from_iter(surveys)), parameter.as_ref(), out)?;
         selected.map(|()| status)
     }
 
@@ -139,20 +153,30 @@ impl Compare {
 
     fn report(
         &self,
-        comparison: &Comparison,
+        (comparison, surveys): (&Comparison, &[Surveyed<'_>]),
         parameter: Option<&Parameter>,
         out: &mut dyn Write,
     ) -> Result<(), UsageError> {
         // The file comes first, because the output may be closed early.
         if let Some(file) = &self.html {
-            let html =
-                parameter.map_or_else(|| comparison.html(), |parameter| comparison.html_over(parameter));
+            let html = match parameter {
+                _ if !surveys.is_empty() => {
+                    resilience::html(&comparison.title, &comparison.results(), surveys)
+                }
+                Some(parameter) => comparison.html_over(parameter),
+                None => comparison.html(),
+            };
             files::replace(file, |page| print(page, &html))?;
         }
         let page = self.html.as_ref().map(|file| format!("\n\n page     {}", file.display()));
+        let cells = if surveys.is_empty() {
+            String::new()
+        } else {
+            format!("\n\n{}", resilience::side_by_side(surveys))
+        };
         match self.format {
-            CompareFormat::Text => print(out, &(comparison.text() + &page.unwrap_or_default())),
-            CompareFormat::Json => print(out, &comparison.json_lines()),
+            CompareFormat::Text => print(out, &(comparison.text() + &cells + &page.unwrap_or_default())),
+            CompareFormat::Json => print(out, &comparison.json_lines_with(surveys)),
         }
     }
 }

@@ -13,6 +13,8 @@ use crate::containers::{self, Use};
 use crate::exit::{ExitStatus, UsageError};
 use crate::output::print;
 
+const TABLES: [&str; 2] = ["program", "stack"];
+
 /// Print the scenario that a Compose file becomes
 ///
 /// Other commands accept the Compose file itself, and a scenario can extend it. This command shows how they read it, and needs no image.
@@ -31,7 +33,7 @@ pub(crate) struct Compose {
 impl Compose {
     pub(crate) fn execute(&self, app: &App, out: &mut dyn Write) -> Result<ExitStatus, UsageError> {
         let translated = match &self.file {
-            None => containers::translate(&Files::Found, Use::Alone),
+            None => containers::translate(&Files::Found, Use::Alone, None),
             Some(file) => containers::translated(Path::new(""), file, Use::Alone).unwrap_or_else(|| {
                 Err(UsageError::new(format!(
                     "the name of a Compose file ends with .yaml or .yml, and `{}` does not",
@@ -50,9 +52,9 @@ impl Compose {
 fn without_secrets(text: &str) -> String {
     let mut scenario: Table = text.parse().expect("the scenario has been read");
     let mut params: Table = scenario.remove("params").and_then(|it| it.try_into().ok()).unwrap_or_default();
-    params.extend(scenario.remove_entry("program"));
+    params.extend(TABLES.iter().filter_map(|key| scenario.remove_entry(*key)));
     variables::conceal(&mut params, &Reference::has_secret);
-    scenario.extend(params.remove_entry("program"));
+    scenario.extend(TABLES.iter().filter_map(|key| params.remove_entry(*key)));
     scenario.extend((!params.is_empty()).then(|| ("params".to_owned(), params.into())));
     scenario.to_string()
 }

@@ -11,7 +11,7 @@ use stormglass_alerts::{AlertCheck, needs_promtool};
 use stormglass_console::internal::denies_stale;
 use stormglass_core::random::Seed;
 use stormglass_core::verdict::{Undecided, Verdict};
-use stormglass_explore::internal::{Searching, searching};
+use stormglass_explore::internal::{Searching, has_survey, searching};
 use stormglass_files::Override;
 use stormglass_files::internal::compose_files::is_compose;
 use stormglass_logging::Directives;
@@ -36,8 +36,10 @@ use crate::{containers, correct_version, kept, slow_build, stop};
 #[command(after_help = "
     # Run 500 seeds of one scenario.
     run raft/storm --seeds 500
-    # Test the services of a Compose file.
+    # Show how the services of a Compose file fail.
     run compose.yaml
+    # Use their integration tests as the workload.
+    run compose.yaml --test tests
     # Write the results for a CI system.
     run raft/storm --format junit --html target/pages
 ")]
@@ -264,9 +266,11 @@ impl Run {
             true => tour::seeds(&loaded.scenario),
             false => loaded.scenario.seed_range(),
         });
-        let by_default =
-            if self.seeds.is_some() || self.is_tour() { Searching::Never } else { Searching::ForPrograms };
-        Ok(PreparedSweep { loaded, case: searching(case, Seed(seeds.start), by_default), seeds })
+        let is_default = self.seeds.is_none() && !self.is_tour();
+        // The tries of a survey take the place of those of the search.
+        let surveys = is_default && has_survey(&*case);
+        let by_default = if is_default && !surveys { Searching::ForPrograms } else { Searching::Never };
+        Ok(PreparedSweep { loaded, case: searching(case, Seed(seeds.start), by_default), seeds, surveys })
     }
 
     /// Runs the kept plans before all scenarios. If scenarios were named, only they run.

@@ -5,6 +5,7 @@ use std::path::{Path, PathBuf};
 use stormglass_alerts::AlertCheck;
 use stormglass_explore::{Case, Registry, Subject, unreached_points};
 use stormglass_files::composed::Composed;
+use stormglass_files::internal::compose_files::is_compose;
 use stormglass_files::{Override, Source};
 use stormglass_plan::problem::Problem;
 use stormglass_plan::scenario::Scenario;
@@ -164,6 +165,15 @@ impl Loaded {
     /// A problem in this scenario, with its position in the file.
     #[must_use]
     pub fn error(&self, problem: &Problem) -> UsageError {
+        // The user has never seen the scenario that a Compose file becomes.
+        if let Some((file, key)) =
+            self.file().filter(|it| is_compose(it.as_ref())).zip(problem.path.strip_prefix("params.stack"))
+        {
+            return UsageError::new(format!(
+                "{file}: {}",
+                Problem { path: format!("x-stormglass{key}"), ..problem.clone() }
+            ));
+        }
         match &self.source {
             Some(source) => UsageError::new(source.diagnose_each(problem).to_string()),
             None => UsageError::new(format!("scenario `{}`: {problem}", self.scenario.name)),

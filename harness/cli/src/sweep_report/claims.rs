@@ -55,7 +55,7 @@ fn tables(result: &SweepResult, app: &App, Shown { faults, details }: Shown) -> 
     let shows_figures = details
         || tally.availability.is_some()
         || tally.checked().is_empty()
-        || short.lines().count() + figures.0.len() + 3 <= lines;
+        || result.resilience.is_none() && short.lines().count() + figures.0.len() + 3 <= lines;
     let mut tables = Vec::new();
     // A sweep that ended when it found its bug has not injected all of its faults.
     if !tally.settled() && details {

@@ -7,11 +7,13 @@ use stormglass_console::invocation::failures_folder;
 use stormglass_core::random::Seed;
 use stormglass_core::sorted::SortedMap;
 use stormglass_explore::incident::Messages;
+use stormglass_explore::internal::is_experiment;
 use stormglass_explore::shrink::Effort;
 use stormglass_explore::sweep::ABORT;
 use stormglass_explore::{Case, with_timeline};
 use stormglass_logging::Directives;
 use stormglass_plan::scenario::Scenario;
+use stormglass_report::resilience::Surveyed;
 use stormglass_report::sweeps::{ReportedFailure, ScenarioResult};
 use stormglass_report::{Failure, failure_page};
 
@@ -48,6 +50,10 @@ impl FailurePages<'_> {
         if self.html.is_some() { usize::MAX } else { MAX_SHOWN }
     }
 
+    pub(super) fn surveyed<'r>(&self, result: &'r SweepResult) -> Option<Surveyed<'r>> {
+        result.surveyed(self.app.line(&format!("replay {}", result.called)))
+    }
+
     /// The scenario and seed that show this kind of failure minimized, if there is one.
     pub(super) fn shown_by(&self, result: &SweepResult, failure: FirstFailure<'_>) -> Option<String> {
         self.minimized.get(&FailureKind::of(&result.scenario, failure.report)?).cloned()
@@ -66,7 +72,9 @@ impl FailurePages<'_> {
         let shown_by = self.shown_by(result, first);
         let early = result.early.get().filter(|(seed, _)| *seed == report.seed).map(|(_, it)| it.clone());
         let (is_early, is_new) = (early.is_some(), shown_by.is_none());
-        let minimized = early.or_else(|| is_new.then(|| self.minimize(result, first))?);
+        // An experiment has one fault already.
+        let is_small = is_experiment(report.seed);
+        let minimized = early.or_else(|| (is_new && !is_small).then(|| self.minimize(result, first))?);
         if let Some(minimized) = &minimized {
             result.early.get_or_init(|| (report.seed, minimized.clone()));
             let kind = FailureKind::of(&result.scenario, report);
@@ -86,7 +94,8 @@ impl FailurePages<'_> {
             seeds: result.tally.runs,
             minimized_in: minimized_in.as_deref(),
             similar,
-            keep: minimized.is_some().then_some(&keep[..]),
+            keep: (minimized.is_some() || is_small && report.verdict.violation().is_some())
+                .then_some(&keep[..]),
             ..Failure::new(&result.scenario, &shown, &replay)
         };
         let failure = minimized.as_ref().map_or(failure, |minimized| minimized.added_to(failure));

@@ -5,6 +5,7 @@ use std::path::{Path, PathBuf};
 use stormglass_console::internal::beyond_promise;
 use stormglass_explore::internal::HostNames;
 use stormglass_report::overview::{Overview, Sweep};
+use stormglass_report::resilience;
 
 use super::failures::FailurePages;
 use super::result::SweepResult;
@@ -15,7 +16,7 @@ use crate::side_failure::SideFailure;
 /// The name of the page. That of a failure always ends with its seed.
 const FILE: &str = "overview.html";
 
-/// Writes the overview into the folder that has the pages of the failures, and returns its path.
+/// Writes the overview into the folder that has the pages of the failures, and the resilience reports. Returns their paths.
 ///
 /// # Errors
 /// If it cannot be written.
@@ -24,8 +25,8 @@ pub(super) fn write(
     totals: &str,
     (results, side_failures): (&[SweepResult], &[SideFailure]),
     pages: &FailurePages<'_>,
-) -> Result<PathBuf, UsageError> {
-    let mut overview = Overview::new(totals);
+) -> Result<(PathBuf, Vec<PathBuf>), UsageError> {
+    let (mut overview, mut reports) = (Overview::new(totals), Vec::new());
     side_failures.iter().for_each(|failure| overview.add_problem(&failure.page));
     for result in results {
         let mut sweep = Sweep::new(&result.scenario, &result.tally);
@@ -42,12 +43,27 @@ pub(super) fn write(
         for group in beyond_promise(&result.tally.figures) {
             sweep.add_beyond(&group, pages.app.line(&group.replay(&result.called)));
         }
+        if let Some(surveyed) = pages.surveyed(result) {
+            // Several Compose files can have one project name.
+            let number = if reports.is_empty() { String::new() } else { format!("-{}", reports.len() + 1) };
+            let name = format!("resilience{number}.html");
+            let page = resilience::html(
+                &format!("Resilience of {}", surveyed.name),
+                totals,
+                std::slice::from_ref(&surveyed),
+            );
+            reports.push(write_page(folder.join(&name), &page)?);
+            sweep.add_resilience(name);
+        }
         overview.add(sweep);
     }
-    let (file, html) = (folder.join(FILE), overview.html());
+    Ok((write_page(folder.join(FILE), &overview.html())?, reports))
+}
+
+fn write_page(file: PathBuf, html: &str) -> Result<PathBuf, UsageError> {
     files::replace(&file, |out| {
         out.write_all(html.as_bytes())
-            .map_err(|error| UsageError::new(format!("the overview cannot be written: {error}")))
+            .map_err(|error| UsageError::new(format!("the page cannot be written: {error}")))
     })?;
     Ok(file)
 }

@@ -79,7 +79,7 @@ impl SweepReport<'_> {
             scenarios.chain(side_failures.iter().map(SideFailure::result)).collect();
         if let Some(write) = self.options.writer()? {
             notice(&origin);
-            return out.write_all(write(&scenarios).as_bytes()).map_err(|error| not_printed(&error));
+            return out.write_all(write(&scenarios, &[]).as_bytes()).map_err(|error| not_printed(&error));
         }
         print_scenarios(results, self.app, Shown { faults: false, details: self.options.details }, out)?;
         for failure in scenarios.iter().flat_map(|scenario| &scenario.failures) {

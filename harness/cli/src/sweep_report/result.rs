@@ -5,6 +5,7 @@ use std::sync::{Arc, OnceLock};
 use stormglass_core::random::Seed;
 use stormglass_explore::{Case, Report};
 use stormglass_plan::scenario::Scenario;
+use stormglass_report::resilience::{Resilience, Surveyed};
 use stormglass_report::{Outcome, Tally};
 
 use crate::exit::ExitStatus;
@@ -21,6 +22,8 @@ pub(crate) struct SweepResult {
     /// The path of its file, if it has one.
     pub(crate) file: Option<String>,
     pub(crate) tally: Tally,
+    /// The experiments of a stack. They are among the runs of the tally.
+    pub(crate) resilience: Option<Resilience>,
     /// What the runs have shown that is no verdict.
     pub(crate) remarks: Vec<String>,
     /// The case that still has the boots of the sweep.
@@ -40,8 +43,13 @@ pub(super) struct FirstFailure<'r> {
 impl SweepResult {
     /// The result before the first seed.
     pub(crate) fn new(scenario: Scenario, called: String, file: Option<String>) -> SweepResult {
-        let (written_name, tally, remarks, case, early) = Default::default();
-        SweepResult { scenario, written_name, called, file, tally, remarks, case, early }
+        let (written_name, tally, resilience, remarks, case, early) = Default::default();
+        SweepResult { scenario, written_name, called, file, tally, resilience, remarks, case, early }
+    }
+
+    /// Its resilience report. `replay` is the command for one of its runs, without `--seed`.
+    pub(crate) fn surveyed(&self, replay: String) -> Option<Surveyed<'_>> {
+        Some(Surveyed { name: &self.scenario.name, resilience: self.resilience.as_ref()?, replay })
     }
 
     pub(crate) fn exit_status(&self) -> ExitStatus {
@@ -59,6 +67,12 @@ impl SweepResult {
     /// Whether the scenario asserts something about alerts that no run has tested.
     pub(super) fn has_unchecked_alerts(&self) -> bool {
         self.scenario.alerts.is_some() && self.tally.alerts_checked == 0
+    }
+
+    /// Whether its stack has objectives, but only storms have run.
+    pub(super) fn has_unchecked_objectives(&self) -> bool {
+        let objectives = self.scenario.params.get("stack").and_then(|it| it.get("objectives")?.as_array());
+        self.resilience.is_none() && objectives.is_some_and(|it| !it.is_empty())
     }
 
     pub(super) fn outcome(&self) -> Outcome {

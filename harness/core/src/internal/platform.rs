@@ -29,6 +29,8 @@ pub struct Order {
     pub action: Action,
     /// Whether the planned end of the fault is still to come. Until then, a stopped container stays stopped.
     pub is_held: bool,
+    /// Whether a new container gets the address of the old one.
+    pub keeps_address: bool,
     /// Whether the node has begun to carry it out. Other orders are withdrawn when all faults end.
     pub has_begun: bool,
 }

@@ -40,7 +40,7 @@ impl Repeatable for Trial {
     }
 
     fn report(&self, tracing: Tracing) -> Result<Report, Problem> {
-        let (run, mut events, scripted) = run::run(self, tracing, Probe::default());
+        let (run, run::Traced { mut events, story }, scripted) = run::run(self, tracing, Probe::default());
         let described = self.as_run(scripted.as_deref());
         let (plan, mut judged) = (&*described.plan, described.judge(run, self));
         let failures = judged.verdicts.len();
@@ -69,7 +69,10 @@ impl Repeatable for Trial {
                     vocabulary: &self.setup.subject.vocabulary(&self.closed),
                     names: &self.host_names(),
                 };
-                timeline::of_system(&*self.setup.subject, violation, &run)
+                timeline::with_story(timeline::of_system(&*self.setup.subject, violation, &run), story)
+            }
+            (_, None) if !story.is_empty() => {
+                timeline::with_story(timeline::faults(plan, &run.injected_faults, &self.host_names()), story)
             }
             _ => Vec::new(),
         };

@@ -98,6 +98,35 @@ impl TracedRun<'_> {
     }
 }
 
+/// When the faults of a run have begun and ended.
+pub(crate) fn faults(plan: &OpenPlan, injected: &[InjectedFault], names: &HostNames) -> Vec<Line> {
+    let of_fault = |it: &InjectedFault| {
+        let inject = &plan.faults[it.fault].inject;
+        let end =
+            it.until.filter(|&until| until > it.at).map(|at| (at, format!("{} ends", inject.kind().name())));
+        [(it.at, names.text(&inject.to_string()))].into_iter().chain(end)
+    };
+    let line = |(at, text)| Line { at, text: format!("fault {text}"), conflicting: false };
+    injected.iter().flat_map(of_fault).map(line).collect()
+}
+
+/// The story that a system has told takes the place of all lines but those of faults and of the violation.
+pub(crate) fn with_story(mut lines: Vec<Line>, story: Vec<(Time, String)>) -> Vec<Line> {
+    if !story.is_empty() {
+        lines.retain(|line| line.conflicting || line.text.starts_with("fault "));
+        let is_new =
+            |(at, text): &(Time, String)| lines.iter().all(|line| line.at != *at || line.text != *text);
+        let told = Vec::from_iter(story.into_iter().filter(is_new).map(|(at, text)| Line {
+            at,
+            text,
+            conflicting: false,
+        }));
+        lines.extend(told);
+        stormglass_core::numbered::sort_by_key(&mut lines, |line| (line.at, line.conflicting));
+    }
+    lines
+}
+
 /// The timeline of a violation without the routine records of its system, and with some output of its programs.
 pub(crate) fn of_system(system: &dyn AnySystem, violation: &Violation, run: &TracedRun<'_>) -> Vec<Line> {
     let (records, violation) = (run.events, &with_revealing_read(system, violation, run));

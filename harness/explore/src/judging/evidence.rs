@@ -20,6 +20,8 @@ pub use objectives::each_bound;
 
 /// The claim that clients send requests. Every run has evidence about it, except in the results of earlier releases.
 pub const REQUESTS: &str = "requests";
+/// The kind of the operations that only tell a client what to do. Such a client counts its requests itself.
+pub const NO_REQUEST: &str = "step";
 /// The claim that a role moves to another node.
 pub const FAILOVER: &str = "failover";
 /// The check whose rules are claims of their own.
@@ -29,7 +31,8 @@ pub const ASSERTIONS: &str = "assertions";
 pub(crate) fn record(trial: &Trial, judged: &mut JudgedRun, is_accepted: bool) {
     let JudgedRun { run, outline, verdicts, streams, .. } = &*judged;
     let (incidents, mut figures) = (incidents(&trial.closed, run), Vec::new());
-    Topic::Run.claim(REQUESTS, &mut figures).judged(outline.len(), "requests");
+    let requests = outline.operations().iter().filter(|it| it.op != NO_REQUEST).count();
+    Topic::Run.claim(REQUESTS, &mut figures).judged(requests, "requests");
     objectives::record(trial, judged, &incidents, &mut figures);
     if let Some(streams) = streams {
         let is_steady = trial.setup.written.has_steady_workload;

@@ -133,7 +133,7 @@ fn log_of(trial: &Trial) -> Vec<Line> {
     let trial =
         &Trial { setup: crate::prepare::Setup { logs: None, ..trial.setup.clone() }, ..trial.clone() };
     let (_, records, _) = run::run(trial, Tracing::Overview, Probe::default());
-    let lines = records.iter().filter_map(|record| match detail(&*trial.setup.subject, record) {
+    let lines = records.events.iter().filter_map(|record| match detail(&*trial.setup.subject, record) {
         Detail::Output(line) => Some((record.at, record.address, line.to_owned())),
         _ => (record.kind == Kind::Log).then(|| (record.at, record.address, record.text.clone())),
     });

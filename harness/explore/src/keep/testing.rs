@@ -286,6 +286,7 @@ impl FailedRun {
                 recent: Arc::default(),
                 settled: Arc::default(),
                 rounds: Arc::default(),
+                surveyed: None,
                 warnings: Vec::new(),
             }),
             name,

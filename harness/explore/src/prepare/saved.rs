@@ -59,6 +59,7 @@ impl Saved {
             recent: Arc::default(),
             settled: Arc::default(),
             rounds: Arc::default(),
+            surveyed: None,
             warnings,
         };
         let correct_version =

@@ -125,6 +125,7 @@ impl Prepared {
             recent: Arc::default(),
             settled: Arc::default(),
             rounds: Arc::default(),
+            surveyed: None,
             warnings,
         };
 

@@ -127,16 +127,11 @@ impl Trial {
     }
 
     pub(crate) fn host_names(&self) -> HostNames {
-        let nodes = self
-            .setup
-            .subject
-            .vocabulary(&self.closed)
-            .names
-            .into_iter()
-            .map(|(node, name)| (node.into(), name));
-        HostNames(
-            nodes.chain(script::host_of(&self.plan).map(|host| (host, script::CHECK.to_owned()))).collect(),
-        )
+        let vocabulary = self.setup.subject.vocabulary(&self.closed);
+        let nodes = vocabulary.names.into_iter().map(|(node, name)| (node.into(), name));
+        let client = self.plan.cluster.clients().last().map(Into::into).zip(vocabulary.last_client);
+        let script = script::host_of(&self.plan).map(|host| (host, script::CHECK.to_owned()));
+        HostNames(nodes.chain(script.or(client)).collect())
     }
 
     /// The plan, formatted for reading. Its modes are listed before the cluster.

@@ -1,12 +1,16 @@
 //! What a run is asked to note beside its result. None of it changes the run.
 
 use std::sync::atomic::{AtomicBool, Ordering};
-use std::sync::{Mutex, PoisonError};
+use std::sync::{Arc, Mutex, PoisonError};
 
 use stormglass_core::time::Time;
 use stormglass_plan::internal::classes::Class;
 use stormglass_plan::plan::OpenPlan;
+use stormglass_subject::Simulation;
 use stormglass_subject::history::Outline;
+
+/// Looks into a run that has ended.
+pub type Look = Arc<dyn Fn(&mut dyn Simulation) + Send + Sync>;
 
 #[derive(Default)]
 pub(crate) struct Watch {
@@ -16,6 +20,7 @@ pub(crate) struct Watch {
     pub(crate) lists_from: Option<Time>,
     /// Whether the user waits for its story, so that a trace leaves out the boot.
     pub(crate) is_hurried: bool,
+    pub(crate) look: Option<Look>,
     pub(crate) classes: Mutex<Vec<Class>>,
     pub(crate) has_served: AtomicBool,
 }

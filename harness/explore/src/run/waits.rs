@@ -25,6 +25,9 @@ const WATCHED: Duration = Duration::from_secs(2);
 impl Prepared {
     /// The plan of a seed, and the system with the settings of that plan.
     pub(crate) fn trial(&self, seed: Seed) -> Result<Trial, Problem> {
+        if let Some(trial) = self.trial_of_experiment(seed) {
+            return trial;
+        }
         if let Some(trial) = self.trial_of_try(seed) {
             return Ok(trial);
         }

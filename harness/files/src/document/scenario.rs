@@ -23,7 +23,7 @@ use toml::{Table, Value};
 use super::{Written, present};
 use crate::composed::Extends;
 use crate::programs::{
-    self, AddsAndReads, Calls, Client, Commands, ListAppend, Logs, Program, Queue, Registers, Script,
+    self, AddsAndReads, Calls, Client, Commands, ListAppend, Logs, Program, Queue, Registers, Script, Stack,
 };
 
 /// A test of one system, from which each seed draws a run.
@@ -109,6 +109,8 @@ pub(crate) struct Document {
     client: Option<Written<Client>>,
     /// For the system `programs`: a command that drives the faults. Drawn faults then happen only in the storms that it asks for.
     script: Option<Written<Script>>,
+    /// For the system `programs`: users for services that have no client, and a resilience report.
+    stack: Option<Written<Stack>>,
     /// A scenario file, by its path from the folder of this one, from which this one takes all keys that it lacks, except `name`, `about`, `expect`,
     /// `known` and `promises`. Tables are merged key by key. All other values, also lists, are replaced. It can also be a Compose file, or a list of them as for `-f`.
     extends: Option<Extends>,
@@ -190,6 +192,7 @@ impl Document {
             program,
             client,
             script,
+            stack,
             extends,
             without,
         } = self;
@@ -229,13 +232,14 @@ impl Document {
             ("program", program.map(|it| it.value)),
             ("client", client.map(|it| it.value)),
             ("script", script.map(|it| it.value)),
+            ("stack", stack.map(|it| it.value)),
             ("change", change.map(|it| it.value)),
             ("versions", versions.map(|it| it.value)),
         ]);
         if has_programs {
             programs::add_tables(&mut it.params, tables)?;
         } else if let Some(name) =
-            ["program", "client", "script"].into_iter().find(|&name| tables.contains_key(name))
+            ["program", "client", "script", "stack"].into_iter().find(|&name| tables.contains_key(name))
         {
             return Err(only_programs(name, &format!("the table [{name}]")));
         } else {

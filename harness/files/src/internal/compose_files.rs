@@ -1,7 +1,7 @@
 //! One word that names several Compose files, as `-f` does in Compose: `base.yaml,prod.yaml`.
 //!
 //! Commands, kept failures and `extends` pass a scenario on as one name. A list of one file ends with a comma, because the plain name
-//! of a file also selects its override.
+//! of a file also selects its override. `#tests` at the end names the service of `--test`.
 
 use std::path::Path;
 
@@ -9,6 +9,16 @@ use std::path::Path;
 #[must_use]
 pub fn is_compose(path: &Path) -> bool {
     path.extension().is_some_and(|it| it.eq_ignore_ascii_case("yaml") || it.eq_ignore_ascii_case("yml"))
+}
+
+/// A word without the service at its end, and that service.
+#[must_use]
+pub fn without_suite(word: &str) -> (&str, Option<&str>) {
+    let is_project = |start: &str| is_compose(start.as_ref()) || split(start).is_some();
+    let parts = word.rsplit_once('#').filter(|(start, suite)| {
+        is_project(start) && !suite.contains(['/', ',']) && !is_compose(suite.as_ref())
+    });
+    parts.map_or((word, None), |(start, suite)| (start, Some(suite)))
 }
 
 /// The word for these files.

@@ -5,6 +5,7 @@ use std::collections::BTreeMap;
 use serde::Deserialize;
 use stormglass_core::time::Duration;
 
+use super::rehearsed::Rehearsed;
 use super::{File, Limits, TextOr};
 
 /// How many nodes have a role, by their logs. Nodes that are down or paused do not count.
@@ -61,4 +62,8 @@ pub struct SetUp {
     pub commands: Vec<String>,
     /// Whether the closures of a test have taken no role without faults, so that storms need not aim at a leader.
     pub lacks_roles: bool,
+    /// Whether the scenario of a stack describes its network or its disks, which its survey then uses too.
+    pub has_own_network: bool,
+    /// What the users of a stack do.
+    pub stack: Option<Rehearsed>,
 }

@@ -12,7 +12,7 @@ pub fn outline(params: &Table) -> Table {
                 add(key.clone(), &format!("({} files)", files.len()).into(), &mut outline);
             }
             ("variables", _) => {}
-            ("program" | "client" | "script", _) => add(key.clone(), value, &mut outline),
+            ("program" | "client" | "script" | "stack", _) => add(key.clone(), value, &mut outline),
             ("change", Value::Array(changes)) => {
                 (0..)
                     .zip(changes)

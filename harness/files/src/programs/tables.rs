@@ -38,6 +38,7 @@ pub(crate) fn complete(scenario: &mut OpenScenario, counts_nodes: bool) -> Resul
         );
     }
     settings.script.iter().for_each(|script| script.add_to(scenario));
+    yield_stack(scenario, &settings)?;
     check_times(scenario, &settings)?;
     let counts = settings.program.values().filter_map(|group| group.nodes.as_ref()).map(Nodes::count);
     let counted = counts.fold(0, u32::saturating_add);
@@ -62,6 +63,24 @@ pub(crate) fn complete(scenario: &mut OpenScenario, counts_nodes: bool) -> Resul
         }
         _ => check_workload(scenario, &settings),
     }
+}
+
+/// A Compose file brings its `[stack]` along, but a script or a client takes the place of its users.
+fn yield_stack(scenario: &mut OpenScenario, settings: &Settings) -> Result<(), Problem> {
+    let Some(stack) =
+        settings.stack.as_ref().filter(|_| settings.script.is_some() || settings.client.is_some())
+    else {
+        return Ok(());
+    };
+    if stack.test.is_some() || !stack.objectives.is_empty() {
+        let key = if stack.test.is_some() { "test" } else { "objectives" };
+        let message = format!("`{key}` has no effect, because the scenario has a script or a client");
+        return Err(Problem::new(format!("params.stack.{key}"), message).help(
+            "put the script or the client into a scenario that extends the Compose file, and has no [stack]",
+        ));
+    }
+    scenario.params.remove("stack");
+    Ok(())
 }
 
 /// Checks that every change begins before the run ends.

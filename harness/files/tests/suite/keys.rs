@@ -73,7 +73,7 @@ fn the_error_for_an_unknown_key_names_every_key_of_the_schema() {
         let wrong = path.iter().chain(&["zzz".to_owned()]).rev().fold(Value::Integer(1), nest);
         let of_programs = path.iter().take(2).any(|key| {
             let tables =
-                "program client script list-append set counter echo unique-ids rw-register queue log commands";
+                "program client script stack list-append set counter echo unique-ids rw-register queue log commands";
             tables.split(' ').any(|table| table == key)
         });
         let mut file: Table =

@@ -104,6 +104,13 @@ impl<'w, S: System> Director<'w, S> {
         &mut self.0.hosts.client_mut(host).expect("the plan is valid").client
     }
 
+    /// The same, for as long as the world is borrowed.
+    #[must_use]
+    pub fn into_client(self) -> &'w mut S::Client {
+        let host = self.host() as usize;
+        &mut self.0.hosts.client_mut(host).expect("the plan is valid").client
+    }
+
     /// What hosts have emitted during the current event of the run.
     pub fn emitted(&self) -> impl Iterator<Item = (Address, &S::Event)> {
         self.0.observations.iter().filter_map(|observation| match observation {

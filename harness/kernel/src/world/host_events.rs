@@ -89,6 +89,9 @@ impl<S: System> World<S> {
             self.faults.quiet_until = self.faults.quiet_until.max(now + span);
             self.schedule.push_control(now, id, ControlEvent::Quiet);
         }
+        if self.hosts.commons.ends_run {
+            self.schedule.clear(self.plan.cluster.len());
+        }
     }
 
     /// What all hosts of the run have in common.

@@ -10,13 +10,17 @@ use super::prelude::*;
 pub struct Replace {
     /// The nodes.
     pub target: Target,
+    /// Whether each new container gets the address of the old one, as it often does under Docker.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    #[cfg_attr(feature = "schema", schemars(!skip_serializing_if))]
+    pub keeps_address: bool,
 }
 
 impl Replace {
     /// The fault on these nodes.
     #[must_use]
     pub const fn new(target: Target) -> Replace {
-        Replace { target }
+        Replace { target, keeps_address: false }
     }
 }
 
@@ -31,7 +35,7 @@ impl Definition for Replace {
     const HARMS: &[Harm] = &[Harm::StopsGracefully];
 
     fn draw(_: &DrawContext, draws: &mut Draws) -> Self {
-        Replace { target: weighted(draws, &[(1, Target::One), (1, Target::All)]).clone() }
+        Replace::new(weighted(draws, &[(1, Target::One), (1, Target::All)]).clone())
     }
 
     fn impact(&self, _: LongestLatency<'_>) -> Impact {
@@ -39,7 +43,7 @@ impl Definition for Replace {
     }
 
     fn describe(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(f, " {}", self.target)
+        write!(f, " {}{}", self.target, if self.keeps_address { ", with the same address" } else { "" })
     }
 
     fn targets(&mut self) -> Vec<(&'static str, &mut Target)> {

@@ -115,6 +115,8 @@ pub(crate) fn check(map: &Node, keys: &Keys, prefix: &str, notes: &mut Notes) ->
             notes.add_idle(format!("{prefix}{name}"));
         } else if is_in(keys.refused) {
             return Err(refusal(key, &format!("`{prefix}{name}`")));
+        } else if name.starts_with("x-storm") && (name != "x-stormglass" || keys.used != TOP.used) {
+            notes.add(format!("`{name}` has no effect; the settings of Stormglass belong under `x-stormglass` at the top level"));
         } else if !is_in(keys.used) && !name.starts_with("x-") {
             let known = Vec::from_iter([keys.used, keys.idle].into_iter().flat_map(str::split_whitespace));
             let similar = stormglass_plan::problem::nearest(name, &known)

@@ -29,8 +29,8 @@ mod environment;
 mod networks;
 mod service;
 mod refusals;
-#[allow(dead_code)]
 mod openapi;
+mod stack;
 mod scenario;
 pub mod internal;
 
@@ -65,5 +65,11 @@ pub fn translate(
     has_storm: bool,
 ) -> Result<Translation, Diagnostics> {
     let files = internal::Files::Named(path.to_owned());
-    Ok(internal::translate(&files, Path::new("."), environment, has_storm)?.0)
+    Ok(internal::translate(
+        &files,
+        Path::new("."),
+        environment,
+        internal::Wanted { has_storm, has_stack: has_storm, suite: None },
+    )?
+    .0)
 }

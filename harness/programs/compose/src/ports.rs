@@ -1,6 +1,6 @@
 //! The ports that services publish. Docker cannot give one port of the machine to two containers.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeMap;
 
 use crate::keys::{self, Notes};
 use crate::node::{Node, Result};
@@ -19,18 +19,18 @@ struct Port<'n> {
 }
 
 impl Published {
-    /// Adds the ports of a service, and returns those of TCP in its containers.
+    /// Adds the ports of a service, and returns those of TCP in its containers, each with a port of the machine if it has a fixed one.
     pub(crate) fn add(
         &mut self,
         name: &str,
         service: &Node,
         replicas: u32,
         notes: &mut Notes,
-    ) -> Result<Vec<u32>> {
-        let (mut targets, mut conflict) = (BTreeSet::new(), None);
+    ) -> Result<BTreeMap<u16, Option<u16>>> {
+        let (mut targets, mut conflict) = (BTreeMap::new(), None);
         for item in service.items_of("ports")? {
             let Port { address, published, target, protocol } = port(item, notes)?;
-            targets.extend((protocol == "tcp").then_some(u32::from(target)));
+            targets.extend((protocol == "tcp").then_some((target, published)));
             let Some(published) = published else { continue };
             let (users, own) = (self.0.entry((protocol, published)).or_default(), (name.to_owned(), target));
             let is_rival = |other: &&(String, u16)| **other != own;
@@ -49,7 +49,7 @@ impl Published {
         if let Some(why) = conflict {
             notes.add_refusal(name, &why);
         }
-        Ok(Vec::from_iter(targets))
+        Ok(targets)
     }
 }
 

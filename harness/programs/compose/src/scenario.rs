@@ -4,6 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use stormglass_files::internal::variables;
 use stormglass_files::internal::variables::expansion::Variables;
+use stormglass_files::programs::Settings;
 use toml::Table;
 
 use crate::keys::{self, Notes};
@@ -12,7 +13,7 @@ use crate::node::{Node, Result};
 use crate::ports::Published;
 use crate::project::Project;
 use crate::service::{self, set};
-use crate::{networks, refusals};
+use crate::{networks, refusals, stack};
 
 const MOST_NODES: u32 = 1_000;
 /// Containers run on ext4 or better, with disks that write whole sectors, and have no limits by default.
@@ -22,6 +23,17 @@ const OF_ALL: &str = "system = 'programs'\ndisk.atomic-write = 512";
 /// What happens to every service in production. A scenario that extends the file chooses its own faults.
 const STORM: &str = "seeds = 16\nnemesis.faults = ['partition', 'isolate', 'flap', 'delay', 'loss', 'reset', 'crash', 'rolling-restart', 'pause', 'slow', 'slow-disk', \
     'graceful-restart', 'replace', 'new-address', 'oom-kill', 'no-descriptors', 'forget', 'bad-lookups', 'exchange']";
+
+/// What a scenario has beside the services.
+#[derive(Clone, Copy)]
+pub struct Wanted<'w> {
+    /// Faults, so that it can run alone.
+    pub has_storm: bool,
+    /// The table `[stack]`.
+    pub has_stack: bool,
+    /// The service with its tests, if the command line names one.
+    pub suite: Option<&'w str>,
+}
 
 /// A service that runs.
 struct Service<'p> {
@@ -36,10 +48,13 @@ type Services<'p> = BTreeMap<String, Service<'p>>;
 pub(crate) fn text(
     project: &Project,
     environment: Variables,
-    has_storm: bool,
+    wanted: Wanted<'_>,
     notes: &mut Notes,
 ) -> Result<String> {
-    let (services, mut users) = (running(project, notes)?, Users::default());
+    let suite = if wanted.has_stack { stack::suite(project, wanted.suite)? } else { None };
+    let (services, mut users) =
+        (running(project, &stack::needed(project, suite.as_deref())?, notes)?, Users::default());
+    let mut entries = Vec::new();
     let mut parts = Vec::new();
     for service in services.values() {
         let (mut group, mut mounts) = (
@@ -61,6 +76,12 @@ pub(crate) fn text(
         add_names(service, &services, project, (&mut group, &mut hostnames), notes)?;
         networks::add(service.node, service.replicas, project, &mut group, notes)?;
         let ports = published.add(service.key.name(), service.node, service.replicas, notes)?;
+        entries.extend(ports.iter().map(|(&port, &published)| stack::Entry {
+            group: name.clone(),
+            port,
+            published,
+        }));
+        let ports = Vec::from_iter(ports.into_keys().map(u32::from));
         set(&mut group, "ports", Some(ports).filter(|it| !it.is_empty()));
         refusals::add_notes(service.key.name(), service.node, service.replicas, project, notes);
         group.extend(parsed(OF_GROUPS));
@@ -71,11 +92,23 @@ pub(crate) fn text(
     set(&mut scenario, "name", Some(format!("compose/{}", project.name)));
     set(&mut scenario, "about", Some("The services keep running, stay healthy, and keep their assertions."));
     let mut params = Table::from_iter([("program".to_owned(), groups.into())]);
+    if wanted.has_stack {
+        params
+            .insert("stack".to_owned(), stack::table(project, suite.as_deref(), &entries, group_of)?.into());
+    } else if stack::is_written(project) {
+        notes.add("`x-stormglass` does not apply, because the scenario has no table [stack]".to_owned());
+    }
     variables::adopt(&mut params, environment, &project.variables.sources, mounts::secret_files(project))
         .map_err(|problem| project.root.problem(&problem))?;
+    if stack::is_written(project)
+        && let Some(errors) = Settings::read(&params).err().and_then(|it| stack::diagnose(project, &it))
+    {
+        return Err(errors);
+    }
+    scenario.extend(params.remove_entry("stack"));
     set(&mut scenario, "program", params.remove("program"));
     set(&mut scenario, "params", Some(params));
-    if has_storm {
+    if wanted.has_storm {
         scenario.extend(parsed(STORM));
     }
     Ok(scenario.to_string())
@@ -95,7 +128,7 @@ fn group_of(service: &str) -> String {
     }
 }
 
-fn running<'p>(project: &'p Project, notes: &mut Notes) -> Result<Services<'p>> {
+fn running<'p>(project: &'p Project, needed: &BTreeSet<&str>, notes: &mut Notes) -> Result<Services<'p>> {
     let active = Vec::from_iter(
         project
             .variables
@@ -114,12 +147,19 @@ fn running<'p>(project: &'p Project, notes: &mut Notes) -> Result<Services<'p>> 
         }
         let profiles = node.items_of("profiles")?;
         if !profiles.is_empty()
+            && !needed.contains(key.name())
             && !active.contains(&"*")
             && !profiles.iter().any(|it| active.contains(&it.name()))
         {
+            let name = key.name();
+            let is_suite = name.contains("test") || profiles.iter().any(|it| it.name().contains("test"));
+            let hint = if is_suite && needed.is_empty() {
+                format!("; `--test {name}` makes it the workload")
+            } else {
+                String::new()
+            };
             notes.add(format!(
-                "`{}` does not run, because COMPOSE_PROFILES has none of its profiles",
-                key.name()
+                "`{name}` does not run, because COMPOSE_PROFILES has none of its profiles{hint}"
             ));
             continue;
         }

@@ -61,7 +61,7 @@ pub mod internal {
     pub use crate::machine::containers;
     pub use crate::machine::disturbing::{awaits_syncs, connections_with, start_jitter};
     pub use crate::machine::networking::*;
-    pub use crate::machine::scripting::{answer, finish_syncs};
+    pub use crate::machine::scripting::{answer, finish_syncs, take_file};
     pub use crate::requests::Unanswered;
     pub use crate::scheduler::endless_turns::EndlessTurns;
     pub use stormglass_tracer::arch::{CHANNEL, asker};

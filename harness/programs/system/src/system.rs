@@ -10,6 +10,7 @@ mod nodes;
 mod script;
 mod clients;
 mod checks;
+mod survey;
 mod factory;
 #[cfg(feature = "inspection")]
 mod inspection;

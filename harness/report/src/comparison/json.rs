@@ -4,12 +4,25 @@ use serde_json::{Value, json};
 
 use super::{Comparison, Variant};
 use crate::figures_json;
+use crate::resilience::Surveyed;
 
 impl Comparison {
     /// One JSON object per variant and line. There is no newline at the end.
     #[must_use]
     pub fn json_lines(&self) -> String {
-        self.variants.iter().map(|one| variant(one).to_string()).collect::<Vec<_>>().join("\n")
+        self.json_lines_with(&[])
+    }
+
+    /// The same, with the survey of each variant that has one with its label.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn json_lines_with(&self, surveys: &[Surveyed<'_>]) -> String {
+        let line = |one: &Variant| {
+            let mut line = variant(one);
+            surveys.iter().filter(|it| it.name == one.label).for_each(|it| line["resilience"] = it.json());
+            line.to_string()
+        };
+        self.variants.iter().map(line).collect::<Vec<_>>().join("\n")
     }
 }
 

@@ -3,20 +3,37 @@
 
 use quick_junit::{NonSuccessKind, Report, TestCase, TestCaseStatus, TestSuite};
 
+use stormglass_explore::internal::resilience::Experiment;
+
 use super::{ALERTS_UNCHECKED, ScenarioResult};
+use crate::resilience::Surveyed;
 use crate::result::Outcome;
 
 /// One XML document. It contains no times, because CI systems would show virtual time as real time.
 #[must_use]
 pub fn junit(results: &[ScenarioResult<'_>]) -> String {
+    junit_with(results, &[])
+}
+
+/// The same, with the survey of each of the first results. Each test of its suite is a test here too.
+#[must_use]
+pub fn junit_with(results: &[ScenarioResult<'_>], surveys: &[Option<Surveyed<'_>>]) -> String {
     let mut suite = TestSuite::new("scenarios");
-    for result in results {
+    for (index, result) in results.iter().enumerate() {
         suite.add_test_cases((result.tally.runs > 0 || !result.has_unchecked_alerts()).then(|| case(result)));
         suite.add_test_cases(
             result.has_unchecked_alerts().then(|| skipped(result, "alerts", ALERTS_UNCHECKED)),
         );
         suite.add_test_cases(result.omissions().iter().map(|(name, why)| skipped(result, name, why)));
         suite.add_test_cases(result.beyond_texts().map(|(name, page)| skipped(result, &name, &page)));
+        for surveyed in surveys.get(index).into_iter().flatten() {
+            suite.add_test_cases(
+                surveyed.test_results().into_iter().map(|(name, failure)| of_suite(surveyed, name, failure)),
+            );
+            suite.add_test_cases(
+                surveyed.resilience.gaps.iter().map(|gap| skipped(result, "not measured", gap)),
+            );
+        }
     }
     let mut report = Report::new("stormglass");
     report.add_test_suite(suite);
@@ -41,6 +58,18 @@ fn case(result: &ScenarioResult<'_>) -> TestCase {
     if claims.iter().next().is_some() && !tally.settled() {
         case.set_system_out(claims.table());
     }
+    case
+}
+
+fn of_suite(surveyed: &Surveyed<'_>, name: &str, failure: Option<&Experiment>) -> TestCase {
+    let mut status = failure
+        .map_or_else(TestCaseStatus::success, |_| TestCaseStatus::non_success(NonSuccessKind::Failure));
+    if let Some(experiment) = failure {
+        status.set_message(format!("it fails when {}", experiment.title));
+        status.set_description(format!("{}\n{}", experiment.verdict, surveyed.replay_of(experiment)));
+    }
+    let mut case = TestCase::new(name.to_owned(), status);
+    case.set_classname(surveyed.name.to_owned());
     case
 }
 

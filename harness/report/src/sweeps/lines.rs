@@ -12,13 +12,20 @@ use super::{ReportedFailure, ScenarioResult};
 use crate::coverage::Checked;
 use crate::figures_json;
 use crate::reach::Reached;
+use crate::resilience::Surveyed;
 use crate::result::Outcome;
 use crate::summary::Summary;
 
 /// One line for each scenario, in order.
 #[must_use]
 pub fn json_lines(results: &[ScenarioResult<'_>]) -> String {
-    let lines = results.iter().map(|result| {
+    json_lines_with(results, &[])
+}
+
+/// The same, with the survey of each of the first results.
+#[must_use]
+pub fn json_lines_with(results: &[ScenarioResult<'_>], surveys: &[Option<Surveyed<'_>>]) -> String {
+    let lines = results.iter().enumerate().map(|(index, result)| {
         let checks = result.tally.checked();
         let reached = Reached::of(result.scenario, result.tally);
         let is_measured = result.tally.availability.is_some();
@@ -50,6 +57,7 @@ pub fn json_lines(results: &[ScenarioResult<'_>]) -> String {
             judged_nothing: checks.idle(),
             not_injected: checks.not_injected(),
             known_failures: checks.known().map(|(name, runs, _)| (name, runs)).collect(),
+            resilience: surveys.get(index).and_then(Option::as_ref).map(Surveyed::json),
             search: result.tally.searched(),
             never_reached: reached.never(),
             reached,
@@ -112,6 +120,9 @@ struct Line<'r> {
     reached: Reached,
     #[serde(rename = "never-reached")]
     never_reached: Vec<String>,
+    /// The resilience report of a stack.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    resilience: Option<Value>,
     /// How much of the systematic search has run.
     #[serde(skip_serializing_if = "Option::is_none")]
     search: Option<stormglass_explore::internal::SearchCounts>,

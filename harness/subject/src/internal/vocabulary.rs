@@ -7,6 +7,8 @@ use stormglass_core::id::NodeId;
 pub struct Vocabulary {
     /// The names of nodes. A node without one is called by its id.
     pub names: Vec<(NodeId, String)>,
+    /// The name of the last client, if it has one.
+    pub last_client: Option<String>,
     /// The log lines that the scenario watches for.
     pub watched: Vec<WatchedLine>,
     /// The paths of log files outside of `/var/log`. `*` stands for any text.

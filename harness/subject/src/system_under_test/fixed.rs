@@ -150,6 +150,10 @@ impl<S: System<Op: Operations>> AnySystem for Fixed<S> {
         Vocabulary::default()
     }
 
+    fn story(&self, _run: &mut dyn crate::Simulation, _until: Time) -> Vec<(Time, String)> {
+        Vec::new()
+    }
+
     fn has_requests(&self) -> bool {
         true
     }

@@ -136,4 +136,5 @@ fn the_guide_to_compose_works() {
     );
     crate::installed::run(&folder, "unpack oci:redis oci:python", 0);
     crate::docs::follow("guides/compose.md");
+    crate::docs::follow("guides/resilience.md");
 }

@@ -51,7 +51,7 @@ pub(super) fn check_early(wanted: &[String], sweeps: &[PreparedSweep]) -> Result
         return Ok(());
     }
     let mut known = FigureNames::default();
-    for PreparedSweep { loaded, case, seeds } in sweeps {
+    for PreparedSweep { loaded, case, seeds, .. } in sweeps {
         if known.missing(wanted).next().is_none() {
             break;
         }

@@ -106,7 +106,12 @@ impl Downtime {
         if seeds.end - seeds.start < 2 {
             return Err(UsageError::new("an interval needs at least two seeds; raise --seeds"));
         }
-        Ok(PreparedSweep { case: loaded.case_without_alerts(&app.registry)?.measuring(), loaded, seeds })
+        Ok(PreparedSweep {
+            case: loaded.case_without_alerts(&app.registry)?.measuring(),
+            loaded,
+            seeds,
+            surveys: false,
+        })
     }
 }
 

@@ -33,6 +33,7 @@ impl dyn Control + '_ {
             node,
             action,
             is_held,
+            keeps_address: matches!(&plan.faults[fault].inject, OpenFault::Replace(it) if it.keeps_address),
             has_begun: false,
         });
         self.schedule(self.now(), id, ControlEvent::Woken { host });

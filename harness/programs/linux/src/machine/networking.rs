@@ -63,3 +63,9 @@ pub fn stalled_connections(machine: &Machine, span: Duration) -> Vec<u16> {
 pub fn listeners(machine: &Machine) -> Vec<SocketAddr> {
     machine.os.network.listeners().collect()
 }
+
+/// The addresses to which its programs are trying to connect.
+#[must_use]
+pub fn dialled(machine: &Machine) -> Vec<std::net::IpAddr> {
+    machine.os.network.dialled().collect()
+}

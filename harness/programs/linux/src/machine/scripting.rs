@@ -2,8 +2,9 @@
 
 use stormglass_core::disk::{Disk, SyncFate};
 
-use super::Machine;
+use super::{Machine, OUTSIDE, ROOT};
 use crate::descriptors::unix::channel;
+use crate::paths::{self, Follow};
 
 /// Answers a [question](crate::Notice::Asked). The program reads the answer in the next step.
 pub fn answer(machine: &mut Machine, question: u64, bytes: &[u8]) {
@@ -17,4 +18,18 @@ pub fn finish_syncs(machine: &mut Machine, disk: &mut Disk) -> bool {
         machine.synced(sync, disk.finish_sync(sync, SyncFate::Durable).unwrap_or(Ok(())));
     }
     !syncs.is_empty()
+}
+
+/// The first `most` bytes of a file. If `is_taken` accepts them, the file is emptied.
+pub fn take_file(
+    machine: &mut Machine,
+    (path, most): (&str, usize),
+    host: &mut crate::Host<'_>,
+    is_taken: &mut dyn FnMut(&[u8]) -> bool,
+) {
+    machine.on(host, |Machine { os, .. }| {
+        let ino = paths::walk(os, OUTSIDE, ROOT, path.as_bytes(), Follow::Yes).ok()?.file?;
+        os.fs.open(ino).ok()?;
+        is_taken(&os.fs.read(ino, 0, most).ok()?).then(|| os.fs.set_len(ino, 0))
+    });
 }

@@ -1,11 +1,11 @@
 //! The connections of a host, as a NAT between the hosts sees them.
 
-use std::net::Ipv4Addr;
+use std::net::{IpAddr, Ipv4Addr};
 
 use stormglass_core::internal::network::Flow;
 use stormglass_core::time::{Duration, Time};
 
-use super::connection::Connection;
+use super::connection::{Connection, Phase};
 use super::{Network, Options, State};
 use crate::clock::Nanos;
 
@@ -28,6 +28,14 @@ impl Network {
         let all = self.with_other_hosts().map(|(connection, _)| connection);
         let stalled = all.filter(|it| it.closed_at.is_none() && it.stalled_since().is_some_and(is_long));
         stalled.map(|it| it.remote.port()).collect()
+    }
+
+    /// The addresses to which it is trying to connect.
+    pub(crate) fn dialled(&self) -> impl Iterator<Item = IpAddr> {
+        self.sockets.iter().filter_map(|(_, endpoint)| match &endpoint.state {
+            State::Connected(it) if it.phase == Phase::Connecting => Some(it.remote.ip().to_canonical()),
+            _ => None,
+        })
     }
 
     fn with_other_hosts(&self) -> impl Iterator<Item = (&Connection, &Options)> {

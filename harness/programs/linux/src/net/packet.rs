@@ -96,6 +96,17 @@ impl Packet {
         if let Body::Segment(segment) = &self.body { Some(segment.sender ^ segment.receiver) } else { None }
     }
 
+    /// The id of the socket that opens its connection, if it is one of the first two segments.
+    #[doc(hidden)]
+    #[must_use]
+    pub const fn opener(&self) -> Option<u64> {
+        match &self.body {
+            Body::Segment(Segment { kind: Kind::Syn, sender, .. }) => Some(*sender),
+            Body::Segment(Segment { kind: Kind::SynAck, receiver, .. }) => Some(*receiver),
+            _ => None,
+        }
+    }
+
     /// What it means for its TCP connection.
     #[doc(hidden)]
     #[must_use]

@@ -19,6 +19,7 @@ mod script;
 mod served;
 mod services;
 mod set_up;
+mod stack;
 mod stops;
 pub(crate) mod system;
 mod warnings;

@@ -12,6 +12,7 @@ mod program;
 mod protocol;
 mod redis;
 pub(crate) mod results;
+pub(crate) mod users;
 
 use std::any::Any;
 use std::fmt;
@@ -34,6 +35,7 @@ use built_in::BuiltIn;
 use closure::ClientClosure;
 use maelstrom::caller::Caller;
 use program::ClientProgram;
+use users::Users;
 
 /// The question whether a node is ready can be lost, so it is repeated this often.
 const ASK_EVERY: Duration = Duration::from_millis(100);
@@ -62,6 +64,8 @@ pub(crate) struct AnyClient {
     driver: Option<Driver>,
     /// Only the host of the script has this.
     stage: Option<Box<Stage>>,
+    /// Only the last client of a stack has this, from its start on.
+    users: Option<Box<Users>>,
 }
 
 #[derive(Clone)]
@@ -76,7 +80,15 @@ impl AnyClient {
     pub(crate) fn new(member: Member) -> AnyClient {
         let unready = if member.settings.client.is_some() { member.layout.cluster.nodes() } else { &[] };
         let stage = member.runs_script().then(|| Box::new(Stage::new(member.clone())));
-        AnyClient { unready: unready.to_vec(), member, held: None, has_begun: false, driver: None, stage }
+        AnyClient {
+            unready: unready.to_vec(),
+            member,
+            held: None,
+            has_begun: false,
+            driver: None,
+            stage,
+            users: None,
+        }
     }
 
     /// The [`System::SCRIPT`](stormglass_core::system::System::SCRIPT) of a system with these clients.
@@ -85,6 +97,11 @@ impl AnyClient {
         let mut stage = world.client().stage.take().expect("a plan with a script needs `params.script`");
         stage.direct(&mut world);
         world.client().stage = Some(stage);
+    }
+
+    /// The users of a stack, with their host.
+    pub(crate) fn users(&mut self) -> Option<(&Member, &mut Users)> {
+        Some((&self.member, self.users.as_deref_mut()?))
     }
 
     /// Asks the nodes again, or stops waiting.
@@ -109,6 +126,9 @@ impl AnyClient {
 
     fn pass(&mut self, stimulus: Stimulus, cx: &mut Cx<'_>) {
         let member = &self.member;
+        if let Some(users) = &mut self.users {
+            return users.step(stimulus, member, cx);
+        }
         if let Some(Stage { process, .. }) = self.stage.as_deref_mut() {
             if let Stimulus::Reset(peers) = &stimulus {
                 process.reset(peers);
@@ -154,6 +174,13 @@ impl<S: HostSystem> Client<S> for AnyClient {
         if self.stage.is_none() {
             self.ask(cx);
         }
+        let Member { settings, layout, address, .. } = &self.member;
+        if settings.has_users_on(*address, &layout.cluster) {
+            self.users = Some(Box::new(Users::new(&self.member, cx.behaviours())));
+            if settings.stack.as_ref().is_some_and(|stack| stack.rehearsed.is_none()) {
+                self.pass(Stimulus::Start, cx);
+            }
+        }
     }
 
     fn on_invoke(&mut self, op: Operation, cx: &mut Context<'_, S>) {
@@ -195,7 +222,7 @@ impl<S: HostSystem> Client<S> for AnyClient {
     fn on_host_event(&mut self, event: HostEvent, cx: &mut Context<'_, S>) {
         match event {
             HostEvent::Woken if self.stage.is_none() => commands::complete(&self.member, cx),
-            _ if self.driver.is_none() && self.stage.is_none() => {}
+            _ if self.driver.is_none() && self.stage.is_none() && self.users.is_none() => {}
             HostEvent::Reset(peers) => self.pass(Stimulus::Reset(peers.into_iter().map(ip_of).collect()), cx),
             _ => self.pass(Stimulus::Wake, cx),
         }

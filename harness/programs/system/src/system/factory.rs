@@ -6,6 +6,7 @@ mod compat;
 mod inputs;
 pub(crate) mod programs;
 pub(crate) mod rewinding;
+mod rehearsal;
 mod set_up;
 pub(crate) mod subject;
 mod vocabulary;

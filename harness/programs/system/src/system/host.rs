@@ -2,6 +2,7 @@
 
 mod assertions;
 mod boot;
+pub(crate) mod calls;
 pub(crate) mod cluster_state;
 pub(crate) mod command_starts;
 pub(crate) mod context;
@@ -17,5 +18,7 @@ pub(crate) mod member;
 mod placeholders;
 mod prepared;
 pub(crate) mod shell;
+pub(crate) mod stack_state;
 mod told;
 pub(crate) mod triggers;
+mod wiretap;

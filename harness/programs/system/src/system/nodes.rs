@@ -22,7 +22,9 @@ mod schedule;
 mod service;
 mod side_commands;
 mod start_order;
+mod suite;
 mod topology;
+mod watching;
 
 use std::fmt;
 
@@ -271,6 +273,8 @@ impl ProgramNode {
 
 impl<S: HostSystem> Node<S> for ProgramNode {
     fn on_start(&mut self, cx: &mut Context<'_, S>) {
+        self.begin_step(cx);
+        self.note_boot(cx);
         self.name_container(false, cx);
         self.host.recall_earlier_starts(&self.member, cx);
         self.join(cx);
@@ -279,14 +283,16 @@ impl<S: HostSystem> Node<S> for ProgramNode {
         self.warn_of_missing_policy(cx);
         self.proceed(Action::Boot, cx);
         self.plan_changes(cx);
-        self.follow_orders(cx);
+        self.end_step(cx);
     }
 
     fn on_message(&mut self, from: Address, message: Message, cx: &mut Context<'_, S>) {
+        self.begin_step(cx);
         match message {
             _ if self.is_over(cx) => {}
             Message::Packet(packet) => {
                 self.service.incarnation.has_received = true;
+                self.note_packet(&packet, cx);
                 self.warn_of_race(from, cx);
                 if self.service.incarnation.is_ready && std::mem::take(&mut self.service.is_first_start) {
                     self.host.note_healthy_start(&self.member, cx);
@@ -298,10 +304,11 @@ impl<S: HostSystem> Node<S> for ProgramNode {
             Message::Waiting if !self.waiting.contains(&from) => self.waiting.push(from),
             Message::Waiting | Message::Ready => {}
         }
-        self.follow_orders(cx);
+        self.end_step(cx);
     }
 
     fn on_timer(&mut self, timer: Timer, cx: &mut Context<'_, S>) {
+        self.begin_step(cx);
         match (timer, self.service.stage) {
             _ if self.is_over(cx) => {}
             (Timer::Health, _) => self.on_health_timer(cx),
@@ -316,10 +323,12 @@ impl<S: HostSystem> Node<S> for ProgramNode {
             }
             _ => self.step(cx, |_| ()),
         }
-        self.follow_orders(cx);
+        self.end_step(cx);
     }
 
     fn on_synced(&mut self, sync: SyncId, result: Result<(), DiskError>, cx: &mut Context<'_, S>) {
+        self.begin_step(cx);
+        self.note_sync(cx);
         match result {
             _ if self.service.stage != Stage::SyncingMarker(sync) => {
                 self.step(cx, |input| input.machine.synced(sync, result));
@@ -333,16 +342,17 @@ impl<S: HostSystem> Node<S> for ProgramNode {
             }
             Err(_) => self.schedule(Action::Boot, self.group().restart_after, cx),
         }
-        self.follow_orders(cx);
+        self.end_step(cx);
     }
 
     fn on_host_event(&mut self, event: HostEvent, cx: &mut Context<'_, S>) {
+        self.begin_step(cx);
         if event == HostEvent::Woken {
             if !self.is_over(cx) {
                 self.shorten_delay(cx);
                 self.on_woken(cx);
             }
-            return self.follow_orders(cx);
+            return self.end_step(cx);
         }
         self.note_fault(cx);
         if event == HostEvent::Killed {
@@ -365,6 +375,7 @@ impl<S: HostSystem> Node<S> for ProgramNode {
             HostEvent::Reset(peers) => input.machine.reset(&peers.into_iter().map(ip_of).collect::<Vec<_>>()),
             _ => {}
         });
+        self.publish_state(cx);
     }
 
     fn awaits(&self) -> Option<Awaited> {

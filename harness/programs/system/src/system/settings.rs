@@ -16,6 +16,7 @@ pub(crate) mod promises;
 mod roles;
 pub(crate) mod script;
 pub(crate) mod sdk;
+pub(crate) mod stack;
 pub(crate) mod system;
 pub(crate) mod template;
 pub(crate) mod test;

@@ -6,3 +6,4 @@ pub(crate) mod commands;
 pub(crate) mod draw;
 pub(crate) mod kind;
 pub(crate) mod operation;
+pub(crate) mod stack;

@@ -23,11 +23,14 @@ pub(super) fn commands_end(run: &WholeRun<'_, impl CheckedSystem>) -> Verdict {
         let outcome = outcome.map(|_| ());
         (0..=u8::MAX).any(|status| outcome == outcome_of(Exit::Status(status)))
     };
+    let has_users = run.history.operations().iter().any(|it| matches!(it.op, Operation::Stack(_)));
     let reason = match named().find(|(one, ..)| one.completed.is_none()) {
         Some((_, _, Kind::First)) => "the set-up has not ended, so no driver has started".to_owned(),
         Some((one, ..)) => {
             format!("`{}` has not ended; if it is only slow, lengthen `phases.finish`", one.op)
         }
+        // The users of a stack take the place of the commands.
+        None if has_users => return Verdict::Ok,
         None if !named().any(|(.., kind)| kind.is_in_the_middle()) => {
             "no driver has started; lengthen `phases.chaos`".to_owned()
         }

@@ -11,6 +11,7 @@
 //! | `faults-meet-clients` | Faults that begin while the clients still wait for the nodes are counted as excused. If all do, the scenario is not checked: lengthen `phases.warm-up`. |
 //! | `changes-happen` | Each change begins, and its command exits with status 0 or its program starts again. Otherwise the run is undecided. A change is counted as excused if a fault can have hindered it, or if it has not ended and was due in the last 3 seconds. |
 //! | `assertions`, `commands-succeed`, `commands-end` | The assertions of programs hold, and their test commands succeed and end. |
+//! | `stack-recovers`, `requests-end`, `executed-once`, `suite-results`, `suite-recovers`, `objectives` | The users and the tests of a stack judge it, as "The resilience report" describes. |
 //! | `roles` | The number of nodes with a role stays within `params.roles`. A run in which no node ever has the role is undecided. |
 //! | `faults-follow-set-up` | Containers have started when the first fault begins. If their set-up outlasts the chaos phase, the run is undecided. |
 //! | `readable-answers` | Answers follow their protocol, and reads return numbers. |
@@ -37,7 +38,7 @@ use super::script::ScriptEnds;
 use super::services::Services;
 use super::system::CheckedSystem;
 use super::warnings::Warnings;
-use super::{assertions, closures, stops};
+use super::{assertions, closures, stack, stops};
 use crate::system::host::event::Event;
 use crate::system::nodes::port;
 use crate::system::settings::group::Group;
@@ -63,6 +64,7 @@ pub(crate) fn of<S: CheckedSystem>(settings: &Arc<SystemSettings>) -> Vec<Box<dy
         Box::new(Limits {
             warnings: Warnings::new(settings),
             services: Services::new(settings),
+            stack: stack::StackFigures::default(),
             messages: None,
         }),
     ];
@@ -101,6 +103,7 @@ pub(crate) fn of<S: CheckedSystem>(settings: &Arc<SystemSettings>) -> Vec<Box<dy
     if is_listed || !settings.roles.is_empty() {
         monitors.push(Box::new(RolesAreBounded::new(settings)));
     }
+    monitors.extend(stack::monitors(settings));
     monitors.extend(settings.test.iter().flat_map(|test| closures::monitors(test)));
     monitors
 }
@@ -261,6 +264,7 @@ impl<S: CheckedSystem> Monitor<S> for ReadableAnswers {
 struct Limits {
     warnings: Warnings,
     services: Services,
+    stack: stack::StackFigures,
     messages: Option<Figure>,
 }
 
@@ -287,6 +291,7 @@ impl<S: CheckedSystem> Monitor<S> for Limits {
 
     fn on_client_event(&mut self, at: Time, client: ClientId, event: &Event, _: &dyn View<S>) -> Verdict {
         self.services.observe_client(client, event);
+        self.stack.observe(event);
         self.observe(at, client.into(), event)
     }
 
@@ -303,6 +308,7 @@ impl<S: CheckedSystem> Monitor<S> for Limits {
             .figures()
             .into_iter()
             .chain(self.services.figures())
+            .chain(self.stack.figures())
             .chain(self.messages.clone())
             .collect()
     }

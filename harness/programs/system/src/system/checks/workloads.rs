@@ -59,7 +59,7 @@ const ABOUT_CONVERGES: &str = "with `eventual`: after the settle phase, reads sh
 /// The system with the judges of these promises.
 pub(crate) fn judged<S: CheckedSystem>(promises: &Promises) -> SystemUnderTest<S> {
     let mut system = of_workload(promises);
-    if !matches!(promises.workload, WorkloadKind::Commands | WorkloadKind::Nothing) {
+    if !matches!(promises.workload, WorkloadKind::Commands | WorkloadKind::Stack | WorkloadKind::Nothing) {
         system = system.partly_judged_by(EVERY_KIND, ABOUT_EVERY_KIND, every_kind_recovers);
     }
     use WorkloadKind::{Bank, Counter, Kv, ListAppend, RwRegister, Set};
@@ -176,7 +176,7 @@ fn of_workload<S: CheckedSystem>(promises: &Promises) -> SystemUnderTest<S> {
             system.without_vacuity().run_judged_by(commands::END, commands::ABOUT_END, commands::commands_end)
         }
         WorkloadKind::Test => system,
-        WorkloadKind::Nothing => system.without_vacuity(),
+        WorkloadKind::Stack | WorkloadKind::Nothing => system.without_vacuity(),
     }
 }
 

@@ -5,11 +5,11 @@ use httparse::Status;
 const HEADERS_MAX: usize = 100;
 
 /// A complete answer.
-#[derive(Debug, PartialEq)]
-pub(super) struct Answer {
-    pub(super) status: u16,
-    pub(super) location: Option<String>,
-    pub(super) body: Vec<u8>,
+#[derive(Clone, Debug, PartialEq)]
+pub(crate) struct Answer {
+    pub(crate) status: u16,
+    pub(crate) location: Option<String>,
+    pub(crate) body: Vec<u8>,
     /// Whether the connection can take another request.
     pub(super) is_reusable: bool,
 }

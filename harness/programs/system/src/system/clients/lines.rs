@@ -150,9 +150,11 @@ fn returned(op: &Operation, fields: &Fields) -> Result<Returned, BadLine> {
             rows(value("a list of [KEY,OFFSET]")?)?.into_iter().map(<[u64; 2]>::into).collect(),
         ),
         Operation::Test { .. } => return malformed("only a test in Rust can execute this operation"),
-        Operation::Enqueue { .. } | Operation::Ack | Operation::Commit | Operation::Command { .. } => {
-            Returned::Done
-        }
+        Operation::Enqueue { .. }
+        | Operation::Ack
+        | Operation::Commit
+        | Operation::Command { .. }
+        | Operation::Stack(_) => Returned::Done,
     })
 }
 

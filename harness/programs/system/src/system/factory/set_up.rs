@@ -13,6 +13,7 @@ use std::sync::{Arc, Mutex, PoisonError};
 use stormglass_core::random::Seed;
 use stormglass_core::time::{Duration, Time};
 use stormglass_core::verdict::Verdict;
+use stormglass_files::programs::rehearsed::Rehearsed;
 use stormglass_files::programs::workload_name;
 use stormglass_kernel::MonitoredRun;
 use stormglass_linux::internal::EndlessTurns;
@@ -29,12 +30,13 @@ use toml::{Table, Value};
 use super::commands::find;
 use super::inputs;
 use super::programs::Programs;
+use super::rehearsal::{self, Stage};
 use crate::system::checks::monitors;
 use crate::system::host::cluster_state::ClusterState;
 use crate::system::nodes::ProgramNode;
 use crate::system::settings::group::Group;
-use crate::system::workloads::commands;
 use crate::system::workloads::kind::{WORKLOAD, WorkloadKind};
+use crate::system::workloads::{commands, stack};
 
 const SECOND: Duration = Duration::from_secs(1);
 /// The boot ends when nothing new has happened for this long after the set-up. A job can sleep before it does its work.
@@ -54,16 +56,17 @@ const CLIENTS_FOR_COMMANDS: u32 = 5;
 static KNOWN: Mutex<BTreeMap<String, Result<Start, Problem>>> = Mutex::new(BTreeMap::new());
 
 /// What a boot without faults has shown.
-#[derive(Clone, Copy)]
+#[derive(Clone)]
 struct Start {
     /// The time that the nodes take to start.
     span: Duration,
     lacks_roles: bool,
+    rehearsed: Option<Rehearsed>,
 }
 
 impl Start {
     fn until(end: Time) -> Start {
-        Start { span: end.since(Time::ZERO), lacks_roles: false }
+        Start { span: end.since(Time::ZERO), lacks_roles: false, rehearsed: None }
     }
 }
 
@@ -71,11 +74,16 @@ pub(crate) fn complete(closed: &mut Scenario) -> Result<(), Problem> {
     let (programs, mut scenario) = (Programs::read(&closed.params)?, closed.open()?);
     let has_commands = add_commands(&programs, &mut scenario)?;
     let is_measured = is_measured(&programs, &scenario);
-    if is_measured {
+    if is_measured || programs.settings.stack.is_some() {
         let start = measure(&scenario)?;
-        fit_phases(&programs, start.span, &mut scenario);
+        if is_measured {
+            fit_phases(&programs, start.span, &mut scenario);
+        }
         if start.lacks_roles {
             set(&mut scenario.params, "lacks-roles", true.into());
+        }
+        if programs.settings.stack.is_some() {
+            add_users(&programs, start.rehearsed, has_commands, &mut scenario)?;
         }
     }
     if is_measured || has_commands {
@@ -197,12 +205,65 @@ fn add_commands(programs: &Programs, scenario: &mut OpenScenario) -> Result<bool
     if scenario.phases.finish == Phases::default().finish {
         scenario.phases.finish = FOR_LAST_COMMAND;
     }
-    // A command may take as long as it likes.
+    turn_off_recovers(scenario);
+    Ok(true)
+}
+
+/// A test command or the check of a stack may take as long as it likes.
+fn turn_off_recovers(scenario: &mut OpenScenario) {
     let checks = scenario.checks.get_or_insert_default();
     if checks.iter().all(|name| name.starts_with('-') && name != "-recovers") {
         checks.push("-recovers".to_owned());
     }
-    Ok(true)
+}
+
+/// Gives a stack what its rehearsal has found. Its users or its suite are the workload of its storms, unless it has test commands.
+fn add_users(
+    programs: &Programs,
+    rehearsed: Option<Rehearsed>,
+    has_commands: bool,
+    scenario: &mut OpenScenario,
+) -> Result<(), Problem> {
+    let written = &programs.settings.stack.as_ref().expect("it is a stack").written;
+    if has_commands && written.test.is_some() {
+        return Err(Problem::new(
+            "params.stack.test",
+            "the stack has test commands, which would run beside this suite",
+        )
+        .help("use one of them at a time"));
+    }
+    // If the first start has a violation, the runs report that.
+    let has_started = rehearsed.is_some();
+    let rehearsed = rehearsed.unwrap_or_default();
+    if !rehearsed.has_users() && has_started && !written.objectives.is_empty() {
+        return Err(Problem::new(
+            "params.stack.objectives",
+            "nothing can be measured, because no request works and no database is known",
+        ));
+    }
+    if !rehearsed.has_users() && rehearsed.suite.is_none() && !has_commands {
+        scenario.params.remove("stack");
+        if !rehearsed.gaps.is_empty() || !rehearsed.guesses.is_empty() {
+            let gaps = [rehearsed.gaps, rehearsed.guesses].concat();
+            set(
+                &mut scenario.params,
+                "stack",
+                Value::try_from(Rehearsed { gaps, ..Rehearsed::default() }).expect("it is a table"),
+            );
+        }
+        return Ok(());
+    }
+    let has_own_network = scenario.network.is_some() || scenario.disk.sync.is_some();
+    set(&mut scenario.params, "has-own-network", has_own_network.into());
+    set(&mut scenario.params, "stack", Value::try_from(&rehearsed).expect("it is a table"));
+    if !has_commands {
+        let steps = Value::try_from(stack::of_storms(&rehearsed)).expect("they are tables");
+        scenario.workload = Some(Workload::Custom(Table::from_iter([(stack::STEPS.to_owned(), steps)])));
+        scenario.params.insert(WORKLOAD.to_owned(), "stack".into());
+        scenario.phases.finish = scenario.phases.finish.max(stack::LONGEST_JUDGING);
+        turn_off_recovers(scenario);
+    }
+    Ok(())
 }
 
 /// The plan of seed 0 without faults, whose warm-up is very long.
@@ -240,6 +301,7 @@ fn boot(programs: &Programs, plan: Plan) -> Result<Start, Problem> {
     let (plan, has_commands) =
         (Arc::new(plan), programs.settings.promises.workload == WorkloadKind::Commands);
     let mut run = MonitoredRun::new(programs, &plan, Tracing::Off);
+    let mut has_entries = false;
     let mut observer = boot_progress::observer();
     let (mut now, mut last, mut progress) = (Time::ZERO, Time::ZERO, 0);
     while now.since(last) < patience && now < Time::ZERO + LONGEST {
@@ -248,6 +310,13 @@ fn boot(programs: &Programs, plan: Plan) -> Result<Start, Problem> {
             observer(&describe_wait(&mut run, &plan, now));
         }
         run.advance_to(now);
+        if !has_entries
+            && run.world_mut().commons().state::<ClusterState>().is_set_up
+            && let Some(mut stage) = Stage::of(&mut run, now)
+        {
+            has_entries = true;
+            (last, now) = (last.max(rehearsal::await_entries(&mut stage)), stage.now);
+        }
         match run.verdicts().first() {
             Some(Verdict::Unknown(limit)) if limit.check == monitors::LIMITS => {
                 let reason = limit.reason.clone();
@@ -284,7 +353,13 @@ fn boot(programs: &Programs, plan: Plan) -> Result<Start, Problem> {
             && (has_commands || !may_go_on || now.since(last) >= CALM)
             && (!lacks_roles || now.since(last) >= ELECTION)
         {
-            return Ok(Start { lacks_roles, ..Start::until(last) });
+            observer
+                .iter_mut()
+                .filter(|_| has_entries)
+                .for_each(|it| it("the first start: the requests and tests are tried without faults"));
+            let rehearsed = Stage::of(&mut run, now)
+                .map(|mut stage| rehearsal::rehearse(&mut stage, last.since(Time::ZERO)));
+            return Ok(Start { lacks_roles, rehearsed: rehearsed.transpose()?, ..Start::until(last) });
         }
     }
     let is_signalled = run.world_mut().commons().state::<ClusterState>().is_signalled;

@@ -17,11 +17,13 @@ use stormglass_core::system::Role;
 use stormglass_core::time::Time;
 use stormglass_core::trace::Record;
 use stormglass_core::verdict::Verdict;
-use stormglass_explore::internal::RealFiles;
+use stormglass_explore::internal::{RealFiles, with_survey};
 use stormglass_explore::{Case, Regression, Subject};
 use stormglass_files::internal::variables;
 use stormglass_files::programs::{SYSTEM, Settings, last_change, outline, workload_name};
 use stormglass_files::{Diagnostics, Source};
+use stormglass_kernel::MonitoredRun;
+use stormglass_kernel::internal::Director;
 use stormglass_plan::change::Change;
 use stormglass_plan::configure::SettingsSchema;
 use stormglass_plan::operation::Op;
@@ -31,12 +33,12 @@ use stormglass_plan::scenario::Scenario;
 use stormglass_plan::workload::Workload;
 use stormglass_subject::internal::vocabulary::Vocabulary;
 use stormglass_subject::{
-    AnySystem, CheckInfo, ClientHistory, ConfiguredSystem, Detail, EngineSet, Migrations,
+    AnySystem, CheckInfo, ClientHistory, ConfiguredSystem, Detail, EngineSet, Migrations, Simulation,
 };
 
 use super::client_death::keep_clients_alive;
 use super::programs::Programs;
-use super::rewinding::RewindingSystem;
+use super::rewinding::{Rewinding, RewindingSystem};
 use super::{inputs, set_up, vocabulary};
 use crate::requirement::{PLATFORM, Requirement};
 use crate::system::checks::closures;
@@ -46,6 +48,8 @@ use crate::system::host::files_read::FilesRead;
 use crate::system::settings::promises::Promises;
 use crate::system::settings::system::SystemSettings;
 use crate::system::settings::test::TestCode;
+use crate::system::survey::observed::Observed;
+use crate::system::survey::{StackSurvey, story};
 use crate::system::workloads::draw::EVENTUAL;
 use crate::system::workloads::kind::{WORKLOAD, WorkloadKind};
 use crate::system::workloads::operation::{Answer, Operation};
@@ -203,7 +207,20 @@ impl Subject for AnyWorkload {
         {
             table.insert(EVENTUAL.to_owned(), true.into());
         }
-        self.with_settings(&scenario.params).case(&scenario)
+        let case = self.with_settings(&scenario.params).case(&scenario)?;
+        let settings = Settings::read(&scenario.params)?;
+        let Some(rehearsed) = settings.set_up.stack else { return Ok(case) };
+        let mut warnings = rehearsed.gaps;
+        // An experiment has phases of its own.
+        let has_survey =
+            settings.stack.is_some() && settings.change.is_empty() && scenario.open()?.faults.is_empty();
+        if settings.stack.is_some() && !has_survey {
+            warnings.push(
+                "there is no resilience report, because the scenario has faults or changes at fixed times"
+                    .to_owned(),
+            );
+        }
+        Ok(with_survey(case, has_survey.then(|| Box::new(StackSurvey::new(observe)) as _), &warnings))
     }
 
     fn saved_case(&self, source: &Source) -> Result<Box<dyn Case>, Diagnostics> {
@@ -213,6 +230,14 @@ impl Subject for AnyWorkload {
     fn regression(&self, source: &Source) -> Result<Regression, Diagnostics> {
         self.for_plan(source).regression(source)
     }
+}
+
+fn observe(run: &mut dyn Simulation) -> Option<Observed> {
+    let fault = run.injected_faults().iter().find(|it| !it.on.is_empty());
+    let fault = (fault.map(|it| it.at), fault.iter().flat_map(|it| &it.on).copied().collect());
+    let run =
+        run.as_any_mut()?.downcast_mut::<Rewinding>()?.expose()?.downcast_mut::<MonitoredRun<Programs>>()?;
+    Observed::of(&mut Director::<Programs>::of(run.world_mut()), fault)
 }
 
 /// Adds to the system of one workload what follows from its use of real files and its logs.
@@ -271,8 +296,12 @@ impl AnySystem for WithRealFiles {
         vocabulary::of(plan).unwrap_or_default()
     }
 
+    fn story(&self, run: &mut dyn Simulation, until: Time) -> Vec<(Time, String)> {
+        observe(run).map(|it| story::of_run(&it, until)).unwrap_or_default()
+    }
+
     fn has_requests(&self) -> bool {
-        self.1 != WorkloadKind::Commands
+        !matches!(self.1, WorkloadKind::Commands | WorkloadKind::Stack)
     }
 
     /// Every run has limits, so their monitor is no check of this system.
@@ -322,7 +351,8 @@ impl AnySystem for WithRealFiles {
 
     fn read_operation(&self, op: &Op, path: &str) -> Result<Op, Problem> {
         let op = self.0.read_operation(op, path)?;
-        match op.get::<Operation>().workload() == self.1 {
+        let own = op.get::<Operation>().workload();
+        match own == self.1 || (own, self.1) == (WorkloadKind::Stack, WorkloadKind::Commands) {
             true => Ok(op),
             false => Err(Problem::new(
                 path,

@@ -10,9 +10,9 @@ use crate::system::settings::layout::assign;
 
 /// `None` if the settings are invalid.
 pub(super) fn of(plan: &Plan) -> Option<Vocabulary> {
-    let groups = Settings::read(&plan.params).ok()?.program;
+    let Settings { program: groups, stack, .. } = Settings::read(&plan.params).ok()?;
     let wanted = Vec::from_iter(groups.iter().map(|(name, group)| (&name[..], group.nodes.as_ref())));
-    let mut all = Vocabulary::default();
+    let mut all = Vocabulary { last_client: stack.map(|_| "users".to_owned()), ..Vocabulary::default() };
     for ((name, group), nodes) in groups.iter().zip(assign(&wanted, &plan.placed_cluster()).ok()?) {
         // The ids of a lone group are its host names, which its programs log too.
         if groups.len() > 1 || !group.hostnames.is_empty() {

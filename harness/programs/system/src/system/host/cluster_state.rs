@@ -4,6 +4,7 @@
 //! program has said so and the command `first_` has run. Containers then sync their disks, as if they had run for a while.
 
 use std::collections::{BTreeMap, BTreeSet};
+use std::net::Ipv4Addr;
 
 use stormglass_core::commons::{Commons, State};
 use stormglass_core::id::{Address, NodeId};
@@ -13,8 +14,10 @@ use stormglass_linux::{Obstacle, SharedFiles};
 use super::command_starts::Starts;
 use super::context::Cx;
 use super::directory::Directory;
+use super::event::Event;
 use super::journal::Journal;
 use super::member::Member;
+use super::stack_state::StackState;
 use crate::system::settings::group::Group;
 use crate::system::settings::layout::ip_of;
 use crate::system::workloads::kind::WorkloadKind;
@@ -25,6 +28,8 @@ pub(crate) struct ClusterState {
     pub(crate) assertions: Assertions,
     pub(crate) starts: Starts,
     pub(crate) journal: Journal,
+    /// Only a stack has this.
+    pub(crate) stack: Option<Box<StackState>>,
     /// It is created in the first step of a container.
     pub(super) directory: Option<Directory>,
     reached: BTreeMap<NodeId, Reached>,
@@ -67,9 +72,27 @@ impl State for ClusterState {
     }
 }
 
+impl Cx<'_> {
+    /// Reports an event to the monitors, and to the users of a stack.
+    pub(crate) fn emit(&mut self, event: Event) {
+        let now = self.elapsed();
+        ClusterState::of(self).stack.iter_mut().for_each(|stack| stack.note(&event, now));
+        self.report(event);
+    }
+}
+
 impl ClusterState {
     pub(crate) fn of<'c>(cx: &'c mut Cx<'_>) -> &'c mut ClusterState {
         cx.commons().state()
+    }
+
+    pub(crate) fn stack<'c>(cx: &'c mut Cx<'_>) -> &'c mut StackState {
+        ClusterState::of(cx).stack.get_or_insert_default()
+    }
+
+    /// The host whose container has had this address, and has another one now.
+    pub(crate) fn host_that_left(&self, address: Ipv4Addr) -> Option<Ipv4Addr> {
+        self.directory.as_ref()?.host_that_left(address)
     }
 
     /// The directory of the run, without the containers whose hosts the engine has stopped.

@@ -35,7 +35,7 @@ pub(crate) trait StepContext {
     fn inside(&mut self) -> Option<&mut Inside>;
     fn set_timer(&mut self, timer: Timer, after: Duration);
     fn cancel_timer(&mut self, timer: Timer);
-    fn emit(&mut self, event: Event);
+    fn report(&mut self, event: Event);
     fn complete(&mut self, outcome: Outcome<Answer>);
     fn work(&mut self, span: Duration);
     fn sometimes(&mut self, name: &'static str, holds: bool);
@@ -88,7 +88,7 @@ impl<S: HostSystem> StepContext for Context<'_, S> {
         Context::cancel_timer(self, timer);
     }
 
-    fn emit(&mut self, event: Event) {
+    fn report(&mut self, event: Event) {
         Context::emit(self, event);
     }
 

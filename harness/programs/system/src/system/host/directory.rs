@@ -47,6 +47,16 @@ impl Directory {
         self.known.contains(&address)
     }
 
+    pub(super) fn host_that_left(&self, address: Ipv4Addr) -> Option<Ipv4Addr> {
+        let is_former = |host: Ipv4Addr| {
+            address == host || self.knows(address) && address.octets()[2..] == host.octets()[2..]
+        };
+        self.moved
+            .iter()
+            .find(|&(&host, &present)| present != address && is_former(host))
+            .map(|(&host, _)| host)
+    }
+
     /// The container of this host starts. Returns its address.
     pub(crate) fn add(&mut self, host: Ipv4Addr) -> Ipv4Addr {
         let address = *self.moved.get(&host).unwrap_or(&host);

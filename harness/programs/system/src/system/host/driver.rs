@@ -75,6 +75,9 @@ pub(crate) struct HostDriver {
     watched: Option<Address>,
     /// Its programs can compute for this long before the time of the run passes.
     pub(crate) head_start: Duration,
+    /// Since when its clocks stand still, and for how long they have done so before.
+    held: Option<Time>,
+    lag: Duration,
     /// Its container starts with this address in the next step.
     pub(crate) starts_at: Option<Ipv4Addr>,
     pub(crate) faults: ActiveFaults,
@@ -194,6 +197,9 @@ impl HostDriver {
         let wall = Time::from_nanos(
             (cx.wall_clock().as_nanos() + member.settings.date().as_nanos()).saturating_sub(EPOCH.as_nanos()),
         );
+        let lag = self.lag + self.held.map_or(Duration::ZERO, |since| elapsed.since(since));
+        let [elapsed, wall] =
+            [elapsed, wall].map(|it| Time::from_nanos(it.as_nanos().saturating_sub(lag.as_nanos())));
         let shared =
             launch.container.has_shared_volumes().then(|| std::mem::take(&mut ClusterState::of(cx).files));
         let has_shared = shared.is_some();
@@ -265,11 +271,21 @@ impl HostDriver {
         for notice in step.notices {
             self.notice(notice, member, launch, cx, &mut events);
         }
-        match step.wake_after {
+        match step.wake_after.filter(|_| self.held.is_none()) {
             Some(after) => cx.set_timer(Timer::Wake, after),
             None => cx.cancel_timer(Timer::Wake),
         }
         events
+    }
+
+    /// Stops its clocks, or lets them go on. Returns whether that is a change.
+    pub(crate) fn hold(&mut self, is_held: bool, now: Time) -> bool {
+        let is_change = is_held != self.held.is_some();
+        if is_change {
+            self.lag += std::mem::replace(&mut self.held, is_held.then_some(now))
+                .map_or(Duration::ZERO, |it| now.since(it));
+        }
+        is_change
     }
 
     pub(crate) const fn note_fault(&mut self, event: &HostEvent) {
@@ -389,6 +405,10 @@ pub(crate) fn send(to: Ipv4Addr, packet: Packet, member: &Member, cx: &mut Cx<'_
             cx.send(host, Message::Packet(packet.clone()));
         }
     } else if let Some(host) = member.layout.host_at(to) {
+        if member.settings.stack.is_some() {
+            let now = cx.elapsed();
+            ClusterState::stack(cx).wiretap.sent((member.address, host), &packet, now);
+        }
         cx.send(host, Message::Packet(packet));
     }
 }

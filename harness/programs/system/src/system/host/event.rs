@@ -170,6 +170,32 @@ pub(crate) enum Event {
     Overdue(Duration, String),
     /// A job or server that others need not have cannot start.
     GivenUp,
+    /// The users of a stack have judged it.
+    Stack(Finding),
+}
+
+/// What the users of a stack report.
+#[derive(Clone, Serialize)]
+pub(crate) enum Finding {
+    /// They begin to check the recovery …
+    Judging,
+    /// … and have finished, after this many requests.
+    Requests(u64),
+    Judged {
+        check: &'static str,
+        cases: u64,
+    },
+    Violated {
+        check: &'static str,
+        rule: String,
+        summary: String,
+        evidence: Vec<String>,
+    },
+    Undecided {
+        check: &'static str,
+        reason: String,
+    },
+    Warning(String),
 }
 
 /// Code of the user has failed.
@@ -238,6 +264,7 @@ impl Event {
             Event::Refused(name) if name.starts_with(REFUSED_FILE) => Details::Routine,
             // The report lists its warnings, which are about the scenario and explain no failure.
             Event::Warning(_) => Details::Routine,
+            Event::Stack(finding) if !matches!(finding, Finding::Violated { .. }) => Details::Routine,
             Event::Preempted(_) => Details::Preemption,
             _ => Details::Notable,
         }
@@ -292,6 +319,10 @@ impl fmt::Debug for Event {
             Event::GivenUp => {
                 f.write_str("has failed to start, and the services for which it is optional go on without it")
             }
+            Event::Stack(Finding::Violated { rule, .. }) => {
+                write!(f, "find that {}", rule.split(" (").next().unwrap_or(rule))
+            }
+            Event::Stack(_) => f.write_str("judge the stack"),
             Event::Error(error) => write!(f, "cannot continue: {error}"),
             Event::Emitted { text, .. } => f.write_str(text),
             Event::Panicked(Failure { message, .. }) => write!(f, "panics: {message}"),

@@ -60,6 +60,31 @@ impl Member {
             .unwrap_or_else(|| host.to_string())
     }
 
+    pub(crate) fn group_of(&self, host: Address) -> Option<&Group> {
+        self.place(host).map(|(group, _)| group)
+    }
+
+    /// The name of the group of a host of a stack. Its only client has the users.
+    pub(crate) fn service_of(&self, host: Address) -> &'static str {
+        self.group_of(host).map_or("users", |group| group.name)
+    }
+
+    /// What a story of a stack calls a host: `db`, `web-2`.
+    pub(crate) fn name_of(&self, host: Address) -> String {
+        match host.node().map(|node| self.layout.position(node)) {
+            Some((group, index)) if self.layout.nodes_of(group).len() > 1 => {
+                format!("{}-{}", self.service_of(host), index + 1)
+            }
+            _ => self.service_of(host).to_owned(),
+        }
+    }
+
+    /// Whether a host runs the test suite of a stack.
+    pub(crate) fn is_suite(&self, host: Address) -> bool {
+        let suite = self.settings.stack.as_ref().and_then(|stack| stack.suite);
+        host.node().is_some_and(|node| Some(self.layout.position(node).0) == suite)
+    }
+
     /// The host name that its own programs see.
     pub(crate) fn own_hostname(&self) -> String {
         self.container_id.map_or_else(|| self.hostname(self.address), |id| id.to_string())
@@ -88,7 +113,8 @@ impl Member {
         let is_driver =
             |(group, _): (&Group, _)| group.is_spared || self.settings.groups.iter().all(|it| !it.is_spared);
         own.watches_peers = self.settings.promises.workload == WorkloadKind::Commands
-            && self.place(self.address).is_some_and(is_driver);
+            && self.place(self.address).is_some_and(is_driver)
+            || self.is_suite(self.address);
         own
     }
 

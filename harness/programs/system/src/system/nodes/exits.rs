@@ -24,6 +24,9 @@ const BACKOFF_MAX: u64 = 4;
 impl ProgramNode {
     /// Reports an exit, and starts again later. Only a monitor knows whether a fault has damaged the disk.
     pub(super) fn exited(&mut self, what: String, exit: Option<Exit>, cx: &mut Cx<'_>) {
+        if self.is_suite() {
+            return self.end_pass(Some(exit.unwrap_or(Exit::Status(1))), cx);
+        }
         let settings = self.member.settings.clone();
         let group = &settings.groups[self.group];
         let mut incarnation = self.end("its container has exited", cx);

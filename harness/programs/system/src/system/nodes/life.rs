@@ -11,6 +11,7 @@ use super::service::{Action, Stage};
 use crate::system::host::cluster_state::ClusterState;
 use crate::system::host::context::Cx;
 use crate::system::host::event::{Event, Timer};
+use crate::system::output::text::without_numbers;
 use crate::system::settings::group::Group;
 
 impl ProgramNode {
@@ -150,7 +151,12 @@ impl ProgramNode {
         }
         for dropped in self.host.machine_mut().map(containers::take_dropped_requests).unwrap_or_default() {
             let Unanswered { line: request, age, is_usual, is_abandoned, .. } = dropped;
-            cx.emit(Event::Dropped { request, age, is_usual, is_abandoned });
+            if self.serves_only_services(cx) {
+                let (name, request) = (self.group().name, without_numbers(&request));
+                cx.emit(Event::Warning(format!("when it stopped, `{name}` dropped `{request}`; no user waited for it, but its caller must send it again")));
+            } else {
+                cx.emit(Event::Dropped { request, age, is_usual, is_abandoned });
+            }
         }
         self.end("its node restarts", cx);
         self.schedule(Action::Boot, self.group().restart_after, cx);

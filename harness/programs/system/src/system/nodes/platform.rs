@@ -60,7 +60,9 @@ impl ProgramNode {
 
     pub(super) fn note_replacement(&self, cx: &mut Cx<'_>) {
         let own = cx.commons().platform.orders.iter_mut().filter(|it| it.node == self.id() && it.has_begun);
-        own.filter(|it| it.action == Ordered::Replace).for_each(|it| it.action = Ordered::Move);
+        for order in own.filter(|it| it.action == Ordered::Replace) {
+            order.action = if order.keeps_address { Ordered::Restart } else { Ordered::Move };
+        }
     }
 
     /// Whether this start must have another address. Later ones keep it.

@@ -53,6 +53,9 @@ impl ProgramNode {
 
     /// The stage in which it stays instead of starting its program, if any.
     pub(super) fn held_stage(&self, cx: &mut Cx<'_>) -> Option<Stage> {
+        if self.is_suite() {
+            return self.is_idle_suite(cx).then_some(Stage::Finished);
+        }
         let state = self.shares_state().then(|| ClusterState::of(cx))?;
         match state.reached(self.id()) {
             reached if reached.has_finished => Some(Stage::Finished),
@@ -150,7 +153,7 @@ impl ProgramNode {
 
     /// Its program has started.
     pub(super) fn note_start(&mut self, cx: &mut Cx<'_>) {
-        if !self.shares_state() {
+        if !self.shares_state() || self.is_suite() {
             return;
         }
         self.service.probes = Probes::default();

@@ -92,6 +92,7 @@ impl Promises {
         let groups = || settings.program.values();
         let is_driven = settings.script.is_some() || settings.test.is_some();
         let judges_itself = is_driven
+            || settings.stack.is_some()
             || !settings.roles.is_empty()
             || groups().any(|it| it.image.is_some() || it.health.is_some() || has_assertions(it));
         let has_order = |it: &Program| {
@@ -109,6 +110,7 @@ impl Promises {
             accounts: settings.accounts,
             has_checker: settings.checker.is_some(),
             shares_state: is_driven
+                || settings.stack.is_some()
                 || groups().any(|it| {
                     it.image.is_some()
                         || it.health.is_some()

@@ -18,6 +18,7 @@ use super::launch::Launch;
 use super::layout::Layout;
 use super::maelstrom::Maelstrom;
 use super::promises::Promises;
+use super::stack::StackSettings;
 use super::template::Scope;
 use super::test::TestCode;
 use super::{checker, roles, script};
@@ -28,6 +29,7 @@ pub(crate) struct SystemSettings {
     pub(crate) groups: Vec<Group>,
     pub(crate) client: Option<ClientSettings>,
     pub(crate) script: Option<Launch>,
+    pub(crate) stack: Option<StackSettings>,
     pub(crate) test: Option<Arc<TestCode>>,
     pub(crate) maelstrom: Option<Maelstrom>,
     pub(crate) changes: Vec<Change>,
@@ -58,7 +60,9 @@ impl SystemSettings {
             let own = changes.iter().enumerate().filter(|(_, change)| change.may_concern(index, group));
             Group::new(name, group, &own.collect::<Vec<_>>(), &scope.of_group(index))
         });
-        let groups: Vec<Group> = groups.collect::<Result<_, _>>()?;
+        let mut groups: Vec<Group> = groups.collect::<Result<_, _>>()?;
+        let suite = settings.stack.as_ref().and_then(|stack| stack.test.as_deref());
+        groups.iter_mut().for_each(|group| group.is_spared |= Some(group.name) == suite);
         groups.iter().try_for_each(|group| group.check_dependencies(&groups))?;
         for (index, change) in changes.iter().enumerate() {
             change.check(index, &groups, &settings.program)?;
@@ -68,6 +72,7 @@ impl SystemSettings {
         Ok(SystemSettings {
             checker: settings.checker.as_ref().map(|it| checker::launch(it, &scope)).transpose()?,
             script: settings.script.as_ref().map(|it| script::launch(it, &scope)).transpose()?,
+            stack: StackSettings::new(&settings)?,
             set_up: settings.set_up.clone(),
             roles: roles::bounds(&settings, &groups)?.into(),
             test,
@@ -115,6 +120,11 @@ impl SystemSettings {
     /// The host of the script, if there is one.
     pub(crate) fn script_host(&self, cluster: &Cluster) -> Option<Address> {
         self.script.as_ref().and_then(|_| cluster.clients().last()).map(Address::from)
+    }
+
+    /// Whether this host is the one of the users of a stack.
+    pub(crate) fn has_users_on(&self, host: Address, cluster: &Cluster) -> bool {
+        self.stack.is_some() && cluster.clients().last().map(Address::from) == Some(host)
     }
 
     /// What the wall clocks show when a run begins.

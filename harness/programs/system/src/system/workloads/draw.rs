@@ -20,6 +20,7 @@ use stormglass_plan::workload::{OperationSlot, Operations, Schedule, Workload};
 use super::commands::{FOUND, Kind};
 use super::kind::WorkloadKind;
 use super::operation::Operation;
+use super::stack::{self, StackStep};
 use crate::system::output::text::interned;
 
 /// The entry of a custom workload that says that the system is only eventually consistent.
@@ -41,6 +42,10 @@ impl Operations for Operation {
             Workload::Bank(_) => return schedule.embed::<BankOp>("workload", workload, Operation::Bank),
             Workload::Custom(table) if table.contains_key(of_test::TYPE) => {
                 return of_test::draw(table, schedule);
+            }
+            Workload::Custom(table) if let Some(steps) = table.get(stack::STEPS) => {
+                draw_steps(steps.clone().try_into().expect("only the set-up writes this"), schedule);
+                return Ok(());
             }
             Workload::Custom(table) => table.clone(),
             _ => return schedule.embed::<KvOp>("workload", workload, Operation::from),
@@ -105,6 +110,7 @@ impl Operations for Operation {
             Operation::Commit => "commit",
             Operation::Resume { .. } => "committed",
             Operation::Command { name, .. } => Kind::of(name).map_or("command", Kind::name),
+            Operation::Stack(_) => stormglass_explore::internal::NO_REQUEST,
             Operation::Test { kind, .. } => interned(kind),
         }
     }
@@ -234,6 +240,14 @@ fn renumber(operations: &mut [Operation]) {
             }
             _ => {}
         }
+    }
+}
+
+fn draw_steps(steps: Vec<StackStep>, schedule: &mut Schedule<'_, Operation>) {
+    let (timeline, client) = (schedule.timeline(), ClientId(schedule.clients().saturating_sub(1)));
+    for step in steps {
+        let at = if matches!(step, StackStep::Recover(_)) { timeline.settle } else { timeline.warm_up };
+        schedule.add(at, client, Operation::Stack(step));
     }
 }
 

@@ -23,6 +23,8 @@ pub(crate) enum WorkloadKind {
     Queue,
     Log,
     Commands,
+    /// The users and the test suite of a stack.
+    Stack,
     /// A test in Rust has its own operations and judges.
     Test,
     /// There are no operations, and monitors judge the programs.

@@ -10,6 +10,7 @@ use stormglass_core::op::lock::{LockOp, LockRet};
 use stormglass_core::op::txn::{ListOp, ListReads, RegisterOp, RegisterReads, Txn};
 
 use super::kind::WorkloadKind;
+use super::stack::StackStep;
 
 /// A result shows at most this many elements of a set.
 const SHOWN: usize = 8;
@@ -83,6 +84,8 @@ pub(crate) enum Operation {
         on: String,
         replica: u32,
     },
+    /// A step of the users of a stack.
+    Stack(StackStep),
     /// An operation of a test in Rust. Only the test knows its type, so this has all that others need of it.
     Test {
         json: String,
@@ -153,6 +156,7 @@ impl Operation {
             | Operation::Commit
             | Operation::Resume { .. } => WorkloadKind::Log,
             Operation::Command { .. } => WorkloadKind::Commands,
+            Operation::Stack(_) => WorkloadKind::Stack,
             Operation::Test { .. } => WorkloadKind::Test,
         }
     }
@@ -227,6 +231,7 @@ impl fmt::Display for Operation {
             Operation::Rewind { .. } => f.write_str("poll, and rewind"),
             Operation::Commit => f.write_str("commit"),
             Operation::Resume { .. } => f.write_str("resume"),
+            Operation::Stack(ref step) => step.fmt(f),
             Operation::Test { ref text, .. } => f.write_str(text),
             Operation::Command { ref name, ref on, .. } if on.is_empty() => {
                 write!(f, "{} the test", name.escape_debug())

@@ -1,0 +1,165 @@
+//! What a survey has found out about a stack of services. Reports only format it.
+
+use stormglass_core::random::Seed;
+use stormglass_core::time::{Duration, Time};
+use stormglass_core::verdict::Verdict;
+
+/// The name of the users in the map of services.
+pub const USERS: &str = "(users)";
+
+/// The result of a survey. All texts have the user's names for the hosts.
+#[derive(Clone, Debug, Default)]
+pub struct Resilience {
+    /// Each service that keeps running, with its number of containers.
+    pub services: Vec<(String, usize)>,
+    pub edges: Vec<Edge>,
+    /// Sentences about what was guessed, and about what could not be measured.
+    pub guesses: Vec<String>,
+    pub gaps: Vec<String>,
+    /// How long a service is away or slow, and the time between two requests.
+    pub outage: Duration,
+    pub interval: Duration,
+    /// How many experiments there are, and how many further tries the limit has left out.
+    pub planned: usize,
+    pub left_out: usize,
+    /// Those that have run, in order.
+    pub experiments: Vec<Experiment>,
+}
+
+/// The calls from one service to another in a run without faults.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Edge {
+    pub from: String,
+    pub to: String,
+    pub port: u16,
+    pub calls: usize,
+    /// The most frequent kinds of requests.
+    pub requests: Vec<String>,
+}
+
+/// One run of a survey.
+#[derive(Clone, Debug)]
+pub struct Experiment {
+    pub seed: Seed,
+    pub kind: ExperimentKind,
+    /// What it does: `db is killed`.
+    pub title: String,
+    pub verdict: Verdict,
+    /// `None` if it has no users.
+    pub measured: Option<Measured>,
+    /// By the name of each test, or of the suite if that writes no JUnit.
+    pub tests: Vec<(String, TestResult)>,
+    /// What may be intended, or could not be judged.
+    pub warnings: Vec<String>,
+    pub story: Vec<(Time, String)>,
+}
+
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum ExperimentKind {
+    /// It has no fault.
+    Calm,
+    /// A cell of the report: a fault of this whole service.
+    Cell(String, ServiceFault),
+    /// A fault at one request.
+    Try,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub enum ServiceFault {
+    Killed,
+    CutOff,
+    Slow,
+    Replaced,
+    PowerLoss,
+}
+
+/// What users have seen in one run.
+#[derive(Clone, Debug, Default)]
+pub struct Measured {
+    pub requests: usize,
+    pub failed: usize,
+    /// Each kind of request with a kind of error, and how often it got that.
+    pub errors: Vec<(String, String, usize)>,
+    /// From the beginning of the first request that failed until that of the request after the last one.
+    pub downtime: Duration,
+    /// The part of that after the end of the fault; `None` if the stack did not work again.
+    pub recovery: Option<Duration>,
+    /// The longest time of a request that succeeded.
+    pub slowest: Duration,
+    /// The kinds of requests that still failed when the fault ended.
+    pub unavailable: Vec<String>,
+    /// The services whose health checks passed while they answered with errors.
+    pub green: Vec<String>,
+    pub losses: Vec<Loss>,
+}
+
+/// The acknowledged writes to one place.
+#[derive(Clone, Debug)]
+pub struct Loss {
+    /// A service with markers, or a request that creates something.
+    pub place: String,
+    pub written: usize,
+    /// `None` if they could not be read.
+    pub lost: Option<usize>,
+}
+
+/// The worst that has happened to a test in one run.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub enum TestResult {
+    Passed,
+    /// It has failed while the suite got errors, which is no bug.
+    HonestError,
+    /// It has failed without such errors, but that was not confirmed.
+    Suspect,
+    /// That was confirmed, or it has failed after the recovery.
+    Failed,
+}
+
+impl ServiceFault {
+    pub const ALL: [ServiceFault; 5] = [
+        ServiceFault::Killed,
+        ServiceFault::CutOff,
+        ServiceFault::Slow,
+        ServiceFault::Replaced,
+        ServiceFault::PowerLoss,
+    ];
+
+    /// Its name in objectives and in JSON.
+    #[must_use]
+    pub const fn name(self) -> &'static str {
+        ["killed", "cut-off", "slow", "replaced", "power-loss"][self as usize]
+    }
+
+    /// What follows "is".
+    #[must_use]
+    pub const fn words(self) -> &'static str {
+        ["killed", "cut off", "slow", "replaced", "without power"][self as usize]
+    }
+
+    /// Whether the service is away for the whole outage.
+    #[must_use]
+    pub const fn takes_away(self) -> bool {
+        !matches!(self, ServiceFault::Slow | ServiceFault::Replaced)
+    }
+}
+
+impl Measured {
+    /// Whether some of the writes can be in this service, or in any. Markers in other services cannot.
+    #[must_use]
+    pub fn has_writes_for(&self, service: Option<&str>) -> bool {
+        let is_own = |place: &str, service| {
+            place.strip_prefix(service).is_some_and(|rest| {
+                rest.is_empty() || rest.strip_prefix('-').is_some_and(|it| it.parse::<u32>().is_ok())
+            })
+        };
+        self.losses
+            .iter()
+            .any(|it| it.place.contains(' ') || service.is_none_or(|service| is_own(&it.place, service)))
+    }
+
+    /// How many acknowledged writes are known to be lost.
+    #[must_use]
+    pub fn lost(&self) -> usize {
+        self.losses.iter().filter_map(|it| it.lost).sum()
+    }
+}

@@ -1,0 +1,131 @@
+//! Runs the experiments of a [`Survey`], and makes each of them a seed like any other.
+
+use std::ops::ControlFlow;
+use std::sync::{Arc, Mutex, PoisonError};
+
+use stormglass_core::random::Seed;
+use stormglass_core::sorted::SortedMap;
+use stormglass_core::time::Time;
+use stormglass_plan::engine::Tracing;
+use stormglass_plan::plan::OpenPlan;
+use stormglass_plan::problem::Problem;
+
+use crate::case::Case;
+use crate::explain::audit::run_catching_panics;
+use crate::prepare::search::Round;
+use crate::prepare::survey::{Conducted, Lab, Survey, Surveyed, index_of, seed_of};
+use crate::prepare::{Look, PlanSource, Prepared, Trial, Watch};
+use crate::report::Report;
+use crate::resilience::{Experiment, Resilience};
+use crate::sweep::Sweep;
+
+/// The case with the experiments of this survey, and with further warnings.
+#[must_use]
+pub fn with_survey(
+    case: Box<dyn Case>,
+    survey: Option<Box<dyn Survey>>,
+    warnings: &[String],
+) -> Box<dyn Case> {
+    let surveyed = survey.map(|it| Arc::new(Surveyed::new(it)));
+    let own = case.plans().map(|plans| Prepared {
+        surveyed,
+        warnings: [&plans.0.warnings[..], warnings].concat(),
+        ..plans.0.clone()
+    });
+    own.map_or(case, |it| Box::new(it))
+}
+
+/// Whether the case has a survey.
+#[must_use]
+pub fn has_survey(case: &dyn Case) -> bool {
+    case.plans().is_some_and(|plans| plans.0.surveyed.is_some())
+}
+
+/// Whether this is the seed of an experiment.
+#[must_use]
+pub fn is_experiment(seed: Seed) -> bool {
+    index_of(seed).is_some()
+}
+
+/// Runs the experiments of a case. `each` gets the result so far, whose last experiment is that of the report. Returns `None` without a survey.
+///
+/// # Errors
+/// If an experiment has no plan.
+pub fn run_survey(
+    case: &dyn Case,
+    jobs: usize,
+    each: &mut dyn FnMut(&Resilience, Report) -> ControlFlow<()>,
+) -> Result<Option<Resilience>, Problem> {
+    let Some((own, surveyed)) = case.plans().and_then(|plans| Some((plans.0, plans.0.surveyed.as_ref()?)))
+    else {
+        return Ok(None);
+    };
+    let Some(mut result) = own.on_own_thread(|| surveyed.survey.begin(&Bench(own, 0))) else {
+        return Ok(None);
+    };
+    let finished = Mutex::new(SortedMap::<Seed, Experiment>::new());
+    let finished = || finished.lock().unwrap_or_else(PoisonError::into_inner);
+    let run = |index: u64| {
+        let Conducted { plan, mut report, mut experiment } = surveyed
+            .survey
+            .conduct(&Bench(own, index as usize), index as usize)
+            .ok_or_else(|| missing(seed_of(index as usize)))?;
+        surveyed.plan(index as usize).get_or_init(|| Some(Arc::new(plan)));
+        (report.seed, experiment.seed) = (seed_of(index as usize), seed_of(index as usize));
+        finished().insert(report.seed, experiment);
+        Ok(report)
+    };
+    Sweep { seeds: 0..result.planned as u64, jobs }.run_in_order(case, false, &run, &mut |report| {
+        result.experiments.extend(finished().remove(&report.seed));
+        each(&result, report)
+    })?;
+    Ok(Some(result))
+}
+
+fn missing(seed: Seed) -> Problem {
+    Problem::new("", format!("the resilience report has no experiment with the seed {seed}"))
+        .help("use the options of the command that has printed this seed")
+}
+
+impl Prepared {
+    /// The trial of an experiment; `None` if the seed is of another kind.
+    pub(crate) fn trial_of_experiment(&self, seed: Seed) -> Option<Result<Trial, Problem>> {
+        let (surveyed, index) = self.surveyed.as_ref().zip(index_of(seed))?;
+        let conduct = || {
+            self.on_own_thread(|| surveyed.survey.conduct(&Bench(self, index), index))
+                .map(|it| Arc::new(it.plan))
+        };
+        let plan = surveyed.plan(index).get_or_init(conduct).clone();
+        let trial = plan.and_then(|plan| self.trial_of_plan(plan, seed));
+        Some(trial.ok_or_else(|| missing(seed)))
+    }
+
+    fn calm_trial(&self) -> Option<Trial> {
+        let PlanSource::Scenario(scenario, _) = &self.source else { return None };
+        Round::without_tries(self, scenario, 0).ok().map(|(round, _)| round.calm)
+    }
+
+    fn trial_of_plan(&self, plan: Arc<OpenPlan>, seed: Seed) -> Option<Trial> {
+        let calm = self.surveyed.as_ref()?.calm.get_or_init(|| self.calm_trial()).as_ref()?;
+        let mut trial = Trial { setup: self.setup.clone(), ..calm.with_times(plan) };
+        (trial.setup.tried, trial.setup.promises) = (Some(seed), Arc::default());
+        Some(trial)
+    }
+}
+
+/// Runs the plans of the experiment with this index.
+struct Bench<'p>(&'p Prepared, usize);
+
+impl Lab for Bench<'_> {
+    fn calm_plan(&self) -> Option<OpenPlan> {
+        let calm = self.0.surveyed.as_ref()?.calm.get_or_init(|| self.0.calm_trial()).as_ref()?;
+        Some(OpenPlan::clone(&calm.plan))
+    }
+
+    fn run(&self, plan: &OpenPlan, shared: Time, look: Look) -> Report {
+        let mut trial =
+            self.0.trial_of_plan(Arc::new(plan.clone()), seed_of(self.1)).expect("there is a calm plan");
+        trial.watch = Some(Arc::new(Watch { pause: Some(shared), look: Some(look), ..Watch::default() }));
+        run_catching_panics(&trial, Tracing::Off).expect("a trial has its plan")
+    }
+}

@@ -1,0 +1,78 @@
+//! What a rehearsal without faults has found out about a stack. Plans contain it, so they keep their meaning if later releases guess otherwise.
+
+use serde::{Deserialize, Serialize};
+use stormglass_core::time::Duration;
+
+use super::Entry;
+
+#[derive(Clone, Debug, Default, Serialize, Deserialize)]
+#[serde(rename_all = "kebab-case", deny_unknown_fields, default)]
+pub struct Rehearsed {
+    /// The requests that have worked.
+    pub requests: Vec<Visit>,
+    pub databases: Vec<Probe>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub suite: Option<Suite>,
+    /// The services that have called a port all the time while users sent requests.
+    pub callers: Vec<(String, u16)>,
+    pub interval: Duration,
+    pub patience: Duration,
+    /// Sentences for the report: what was guessed, and what cannot be measured.
+    pub guesses: Vec<String>,
+    pub gaps: Vec<String>,
+}
+
+#[derive(Clone, Debug, Serialize, Deserialize)]
+#[serde(rename_all = "kebab-case", deny_unknown_fields)]
+pub struct Visit {
+    pub entry: Entry,
+    /// Its index in `stack.requests`, whose texts may be secrets …
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub written: Option<usize>,
+    /// … or else the path of a page.
+    #[serde(default, skip_serializing_if = "String::is_empty")]
+    pub page: String,
+    /// Whether its `then` has worked.
+    #[serde(default)]
+    pub reads_back: bool,
+    /// The refusals that it or its `then` get without faults: `404`.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub usual: Vec<String>,
+}
+
+#[derive(Clone, Debug, Serialize, Deserialize)]
+#[serde(rename_all = "kebab-case", deny_unknown_fields)]
+pub struct Probe {
+    pub service: String,
+    /// The position of the container in its service.
+    pub replica: usize,
+    pub kind: String,
+    pub port: u16,
+    /// The origin of the login that has worked.
+    pub login: String,
+    /// Whether it takes writes.
+    pub writes: bool,
+    /// Whether its users are those of the stack, because that has no others.
+    pub is_public: bool,
+}
+
+#[derive(Clone, Debug, Default, Serialize, Deserialize)]
+#[serde(rename_all = "kebab-case", deny_unknown_fields, default)]
+pub struct Suite {
+    /// How long it runs.
+    pub lasts: Duration,
+    /// Whether it passes a second time.
+    pub repeats: bool,
+    /// The errors that its requests get without any fault: `POST /orders 400`.
+    pub usual_errors: Vec<String>,
+    /// If it does not repeat: the tests that pass a second time all the same.
+    pub repeating: Vec<String>,
+}
+
+impl Rehearsed {
+    /// Whether anything is sent in the name of users.
+    #[must_use]
+    pub const fn has_users(&self) -> bool {
+        !self.requests.is_empty() || !self.databases.is_empty()
+    }
+}

@@ -1,0 +1,127 @@
+//! The checks of a stack. Its users judge it, and each of these monitors reports their findings about one rule.
+
+use stormglass_core::coverage::Coverage;
+use stormglass_core::figure::Figure;
+use stormglass_core::id::{ClientId, NodeId};
+use stormglass_core::internal::evidence::Topic;
+use stormglass_core::monitor::{Monitor, View};
+use stormglass_core::time::Time;
+use stormglass_core::verdict::{Verdict, Violation};
+use stormglass_explore::internal::REQUESTS;
+use stormglass_explore::report::WARNED;
+use stormglass_plan::internal::ViolationDetails;
+
+use super::system::CheckedSystem;
+use crate::system::clients::users::check;
+use crate::system::host::event::{Event, Finding};
+use crate::system::settings::system::SystemSettings;
+
+/// Each check with its rule, and with what it counts.
+const CHECKS: [(&str, &str, &str); 6] = [
+    (
+        check::RECOVERS,
+        "after the faults, the requests of users succeed again, and services resume their calls",
+        "recoveries",
+    ),
+    (
+        check::REQUESTS_END,
+        "a service does not wait for ever for an answer that a power loss has taken",
+        "requests between services",
+    ),
+    (check::ONCE, "a request whose answer was lost does not create the same thing twice", "lost answers"),
+    (
+        check::RESULTS,
+        "a test fails under a fault only if one of the suite's requests does",
+        "passes of the suite",
+    ),
+    (check::SUITE_RECOVERS, "the test suite passes again after the faults", "recoveries"),
+    (check::OBJECTIVES, "each cell of the resilience report keeps its objectives", "bounds"),
+];
+
+#[derive(Clone)]
+struct StackCheck {
+    index: usize,
+    judged: u64,
+    /// Whether the users have begun to judge the stack, and have not finished.
+    is_open: bool,
+}
+
+/// Counts the requests, and collects the warnings.
+#[derive(Clone, Default)]
+pub(super) struct StackFigures(Vec<Figure>);
+
+/// Those that apply with these settings; all of them without settings.
+pub(super) fn monitors<S: CheckedSystem>(settings: &SystemSettings) -> Vec<Box<dyn Monitor<S>>> {
+    let stack = settings.stack.as_ref().filter(|stack| stack.rehearsed.is_some());
+    let applies = |name: &str| {
+        settings.groups.is_empty()
+            || stack.is_some_and(|stack| match name {
+                check::RESULTS | check::SUITE_RECOVERS => stack.suite.is_some(),
+                check::OBJECTIVES => !stack.written.objectives.is_empty(),
+                _ => true,
+            })
+    };
+    let monitor = |index: usize| Box::new(StackCheck { index, judged: 0, is_open: false }) as _;
+    (0..CHECKS.len()).filter(|&index| applies(CHECKS[index].0)).map(monitor).collect()
+}
+
+impl<S: CheckedSystem> Monitor<S> for StackCheck {
+    fn name(&self) -> &'static str {
+        CHECKS[self.index].0
+    }
+
+    fn about(&self) -> &'static str {
+        CHECKS[self.index].1
+    }
+
+    fn on_event(&mut self, _: Time, _: NodeId, _: &Event, _: &dyn View<S>) -> Verdict {
+        Verdict::Ok
+    }
+
+    fn on_client_event(&mut self, at: Time, _: ClientId, event: &Event, _: &dyn View<S>) -> Verdict {
+        let own = CHECKS[self.index].0;
+        match event {
+            Event::Stack(Finding::Judging) => self.is_open = own == check::RECOVERS,
+            Event::Stack(Finding::Requests(_)) => self.is_open = false,
+            Event::Stack(Finding::Judged { check, cases }) if *check == own => self.judged += cases,
+            Event::Stack(Finding::Undecided { check, reason }) if *check == own => {
+                return Verdict::unknown(own, reason);
+            }
+            Event::Stack(Finding::Violated { check, rule, summary, evidence }) if *check == own => {
+                self.judged += 1;
+                let violation =
+                    Violation { at: Some(at), evidence: evidence.clone(), ..Violation::new(own, summary) };
+                return ViolationDetails::of_rule(rule.clone(), &[]).attach(violation).into();
+            }
+            _ => {}
+        }
+        Verdict::Ok
+    }
+
+    fn on_end(&mut self, _: Time, _: &dyn View<S>) -> Verdict {
+        match self.is_open {
+            true => Verdict::unknown(check::RECOVERS, "the run has ended before the recovery was judged"),
+            false => Verdict::Ok,
+        }
+    }
+
+    fn coverage(&self) -> Option<Coverage> {
+        Some(Coverage::new(CHECKS[self.index].2, self.judged, 0))
+    }
+}
+
+impl StackFigures {
+    pub(super) fn observe(&mut self, event: &Event) {
+        match event {
+            Event::Stack(Finding::Warning(text)) => Coverage::new(WARNED, 0, 1).add_to(text, &mut self.0),
+            Event::Stack(Finding::Requests(count)) => {
+                _ = Topic::Run.claim(REQUESTS, &mut self.0).judged(*count as usize, "requests");
+            }
+            _ => {}
+        }
+    }
+
+    pub(super) fn figures(&self) -> Vec<Figure> {
+        self.0.clone()
+    }
+}

@@ -1,0 +1,191 @@
+//! The users of a stack. They send requests, write markers and start the test suite, and after the faults they judge the recovery.
+
+mod duplicates;
+mod findings;
+mod links;
+mod logins;
+mod markers;
+mod objectives;
+mod recovery;
+mod requests;
+mod suite;
+mod traffic;
+mod visits;
+
+use std::net::SocketAddrV4;
+
+use stormglass_core::behaviours::Behaviours;
+use stormglass_core::history::Outcome;
+use stormglass_core::time::{Duration, Time};
+use stormglass_linux::net::Network;
+use stormglass_probes::{Reply, Session, Task};
+
+use super::Stimulus;
+pub(crate) use super::http_answer::Answer as HttpAnswer;
+use crate::system::host::cluster_state::ClusterState;
+use crate::system::host::context::Cx;
+use crate::system::host::driver::send;
+use crate::system::host::event::{Event, Finding, Timer};
+use crate::system::host::member::Member;
+use crate::system::host::stack_state::Wanted;
+use crate::system::settings::layout::ip_of;
+use crate::system::workloads::operation::{Operation, Returned};
+use crate::system::workloads::stack::StackStep;
+pub(crate) use findings::{Findings, check};
+use links::{Conversation, Fetch};
+pub(crate) use links::{NOT_HTTP, TIMEOUT};
+pub(crate) use logins::{WRITTEN, logins};
+use markers::Markers;
+use recovery::{Recovery, Sources};
+pub(crate) use requests::{bytes as request_bytes, read_back, title as request_title};
+pub(crate) use suite::{command_suite, errors_of};
+use traffic::Traffic;
+use visits::Step;
+pub(crate) use visits::Visits;
+
+/// How often the users look at their deadlines and at the other hosts.
+const TICK: Duration = Duration::from_millis(50);
+
+#[derive(Clone)]
+pub(crate) struct Users {
+    network: Network,
+    traffic: Traffic,
+    markers: Vec<Markers>,
+    pub(crate) visits: Visits,
+    repeats_suite: bool,
+    recovery: Option<Recovery>,
+    pub(crate) findings: Findings,
+    pub(crate) errand: Errand,
+}
+
+/// What a rehearsal wants of the users, or has got from them.
+#[derive(Clone, Default)]
+pub(crate) enum Errand {
+    #[default]
+    None,
+    Fetch(SocketAddrV4, Vec<u8>),
+    Probe(SocketAddrV4, Box<dyn Session>, Vec<Task>),
+    RunSuite,
+    Fetching(Fetch),
+    Probing(Conversation),
+    Fetched(Result<HttpAnswer, String>),
+    Probed(Task, Reply),
+}
+
+impl Users {
+    pub(super) fn new(member: &Member, behaviours: Behaviours) -> Users {
+        let network = Network::among(ip_of(member.address), &member.neighbourhood(), behaviours);
+        let (traffic, markers, visits, recovery, findings, errand) = Default::default();
+        Users { network, traffic, markers, visits, repeats_suite: false, recovery, findings, errand }
+    }
+
+    pub(super) fn step(&mut self, stimulus: Stimulus, member: &Member, cx: &mut Cx<'_>) {
+        let (now, stack) = (cx.elapsed(), member.settings.stack.as_ref().expect("only a stack has users"));
+        self.network.advance(now, cx.rng().clone());
+        let mut begun = None;
+        match stimulus {
+            Stimulus::Invoke(Operation::Stack(step)) => begun = Some(step),
+            Stimulus::Packet(from, packet) => {
+                ClusterState::stack(cx).wiretap.received(member.address, &packet, now);
+                self.network.receive(from, packet);
+            }
+            Stimulus::Reset(peers) => self.network.reset(&peers),
+            _ => {}
+        }
+        match &stack.rehearsed {
+            None => self.run_errand(now + stack.written.timeout, member, cx),
+            Some(rehearsed) => {
+                let mut network = std::mem::replace(&mut self.network, Network::new(ip_of(member.address)));
+                let step = &mut Step { network: &mut network, member, stack, rehearsed, now };
+                begun.into_iter().for_each(|begun| self.begin(begun, step, cx));
+                self.proceed(step, cx);
+                self.network = network;
+            }
+        }
+        for (to, packet) in self.network.take_packets() {
+            send(to, packet, member, cx);
+        }
+        let due = self.markers.iter().filter_map(Markers::due).chain(self.traffic.pace.map(|(_, due)| due));
+        let next = due.chain(self.network.next_timer()).filter(|&at| at > now).fold(now + TICK, Time::min);
+        cx.set_timer(Timer::Wake, next.since(now));
+    }
+
+    fn begin(&mut self, begun: StackStep, step: &Step<'_>, cx: &mut Cx<'_>) {
+        match begun {
+            StackStep::Users { every } => {
+                self.traffic.begin(every.max(Duration::from_millis(1)), step);
+                let probes = step.rehearsed.databases.iter().enumerate();
+                self.markers = probes.map(|(index, probe)| Markers::new(index, probe, step)).collect();
+            }
+            StackStep::Suite { repeats } => {
+                self.repeats_suite = repeats;
+                command_suite(Wanted::Running, step.member, cx);
+            }
+            StackStep::HoldSuite if ClusterState::stack(cx).suite.is_busy() => {
+                command_suite(Wanted::Held, step.member, cx);
+            }
+            StackStep::HoldSuite => {}
+            StackStep::KillSuite => command_suite(Wanted::Stopped, step.member, cx),
+            StackStep::Recover(recover) => {
+                (self.repeats_suite, self.recovery) =
+                    (false, Some(Recovery::new(recover, step.now, ClusterState::stack(cx))));
+                cx.emit(Event::Stack(Finding::Judging));
+                return;
+            }
+        }
+        cx.complete(Outcome::Ok(Returned::Done.into()));
+    }
+
+    fn proceed(&mut self, step: &mut Step<'_>, cx: &mut Cx<'_>) {
+        // Another seed can start more slowly than the rehearsal.
+        if !ClusterState::of(cx).is_set_up && self.recovery.is_none() {
+            return;
+        }
+        self.traffic.proceed(step, &mut self.visits);
+        self.markers.iter_mut().for_each(|markers| markers.proceed(step, &mut self.visits));
+        let suite = &ClusterState::stack(cx).suite;
+        let rested = suite
+            .passes
+            .last()
+            .and_then(|it| it.ended)
+            .is_some_and(|it| step.now.since(it).as_millis() >= 1_000);
+        if self.repeats_suite && !suite.is_busy() && rested {
+            command_suite(Wanted::Running, step.member, cx);
+        }
+        let sources =
+            Sources { traffic: &mut self.traffic, markers: &mut self.markers, visits: &self.visits };
+        if self.recovery.as_mut().is_some_and(|it| it.proceed(sources, &mut self.findings, step, cx)) {
+            self.findings.take_events().into_iter().for_each(|finding| cx.emit(Event::Stack(finding)));
+            self.recovery = None;
+            cx.commons().ends_run = true;
+            cx.complete(Outcome::Ok(Returned::Done.into()));
+        }
+    }
+
+    fn run_errand(&mut self, deadline: Time, member: &Member, cx: &mut Cx<'_>) {
+        let (network, now) = (&mut self.network, cx.elapsed());
+        self.errand = match std::mem::take(&mut self.errand) {
+            Errand::Fetch(to, request) => Errand::Fetching(Fetch::new(network, to, request, deadline)),
+            Errand::Probe(to, session, tasks) => {
+                let mut conversation = Conversation::new(network, to, session);
+                conversation.ask(&tasks, deadline);
+                Errand::Probing(conversation)
+            }
+            Errand::RunSuite => {
+                command_suite(Wanted::Running, member, cx);
+                Errand::None
+            }
+            other => other,
+        };
+        if let Errand::Fetching(fetch) = &mut self.errand
+            && let Some(result) = fetch.poll(network, now)
+        {
+            self.errand = Errand::Fetched(result);
+        } else if let Errand::Probing(conversation) = &mut self.errand
+            && let Some((task, reply)) = conversation.poll(network, now)
+        {
+            conversation.close(network);
+            self.errand = Errand::Probed(task, reply);
+        }
+    }
+}

@@ -1,0 +1,81 @@
+//! What the users have found when the run ends.
+
+use stormglass_core::time::Time;
+use stormglass_explore::internal::resilience::{Measured, TestResult};
+
+use crate::system::host::event::Finding;
+
+/// The names of the checks.
+pub(crate) mod check {
+    pub(crate) const RECOVERS: &str = "stack-recovers";
+    pub(crate) const REQUESTS_END: &str = "requests-end";
+    pub(crate) const ONCE: &str = "executed-once";
+    pub(crate) const RESULTS: &str = "suite-results";
+    pub(crate) const SUITE_RECOVERS: &str = "suite-recovers";
+    pub(crate) const OBJECTIVES: &str = "objectives";
+}
+
+#[derive(Clone, Default)]
+pub(crate) struct Findings {
+    events: Vec<Finding>,
+    /// The checks that are violated, even if the scenario accepts that.
+    pub(crate) violated: Vec<&'static str>,
+    pub(crate) measured: Option<Measured>,
+    pub(crate) tests: Vec<(String, TestResult)>,
+    pub(crate) warnings: Vec<String>,
+    /// Whether the suite has failed under the fault, although none of its requests has.
+    pub(crate) has_suspect: bool,
+    /// When a request of the suite first failed in a pass that failed. Its tests may have left data behind.
+    pub(crate) aborted: Option<Time>,
+    /// Whether the stack has not recovered because of an address that a container has left.
+    pub(crate) has_old_address: bool,
+}
+
+impl Findings {
+    /// A check has judged this many cases.
+    pub(super) fn judged(&mut self, check: &'static str, cases: usize) {
+        self.events.push(Finding::Judged { check, cases: cases as u64 });
+    }
+
+    /// Violations with the same `rule` are one kind of failure.
+    pub(super) fn violated(
+        &mut self,
+        check: &'static str,
+        rule: String,
+        summary: String,
+        evidence: Vec<String>,
+    ) {
+        self.violated.push(check);
+        self.events.push(Finding::Violated { check, rule, summary, evidence });
+    }
+
+    pub(super) fn undecided(&mut self, check: &'static str, reason: String) {
+        self.events.push(Finding::Undecided { check, reason });
+    }
+
+    pub(super) fn warn(&mut self, text: String) {
+        if !self.warnings.contains(&text) {
+            self.warnings.push(text.clone());
+            self.events.push(Finding::Warning(text));
+        }
+    }
+
+    pub(super) fn count_requests(&mut self, requests: usize) {
+        self.events.push(Finding::Requests(requests as u64));
+    }
+
+    pub(super) const fn has_violation(&self) -> bool {
+        !self.violated.is_empty()
+    }
+
+    pub(super) fn note_test(&mut self, name: &str, result: TestResult) {
+        match self.tests.iter_mut().find(|(own, _)| own == name) {
+            Some((_, worst)) => *worst = result.max(*worst),
+            None => self.tests.push((name.to_owned(), result)),
+        }
+    }
+
+    pub(super) fn take_events(&mut self) -> Vec<Finding> {
+        std::mem::take(&mut self.events)
+    }
+}

@@ -1,0 +1,138 @@
+//! Writes markers into one database, and counts after the recovery how many of the acknowledged ones are lost.
+
+use std::collections::BTreeSet;
+use std::net::SocketAddrV4;
+
+use stormglass_core::time::{Duration, Time};
+use stormglass_explore::internal::resilience::Loss;
+use stormglass_files::programs::rehearsed::Probe;
+use stormglass_probes::{Login, Reply, Task};
+
+use super::links::Conversation;
+use super::logins::logins;
+use super::visits::{Step, Visits};
+use crate::system::settings::stack::kind_named;
+
+const EVERY: Duration = Duration::from_millis(100);
+/// A member of a cluster may still be catching up, so a read that misses markers or fails is repeated.
+const READS: u32 = 3;
+const BETWEEN_READS: Duration = Duration::from_secs(1);
+const PER_PROBE: u64 = 1_000_000_000;
+
+#[derive(Clone)]
+pub(super) struct Markers {
+    probe: Probe,
+    /// The name of its container.
+    pub(super) place: String,
+    login: Login,
+    conversation: Option<Conversation>,
+    /// When the open task began.
+    began: Option<Time>,
+    due: Time,
+    last: u64,
+    acknowledged: BTreeSet<u64>,
+    /// When the last task began that the server has answered, and why the last one has failed, if it has.
+    pub(super) answered: Time,
+    pub(super) error: Option<String>,
+    /// How often they have been read; `None` while they are written.
+    reads: Option<u32>,
+    lost: Option<usize>,
+}
+
+impl Markers {
+    pub(super) fn new(index: usize, probe: &Probe, step: &Step<'_>) -> Markers {
+        let (kind, group) =
+            (kind_named(&probe.kind).expect("the plan is checked"), step.group_of(&probe.service));
+        let all = logins(kind, group, step.member);
+        let login =
+            all.iter().find(|it| it.origin == probe.login).or(all.first()).cloned().unwrap_or_default();
+        let nodes = step.member.layout.nodes_of(group);
+        Markers {
+            probe: probe.clone(),
+            place: step.member.name_of(nodes[probe.replica % nodes.len()].into()),
+            login,
+            conversation: None,
+            began: None,
+            due: step.now,
+            last: (index as u64 + 1) * PER_PROBE,
+            acknowledged: BTreeSet::new(),
+            answered: Time::ZERO,
+            error: None,
+            reads: None,
+            lost: None,
+        }
+    }
+
+    pub(super) fn due(&self) -> Option<Time> {
+        (self.began.is_none() && !self.is_read()).then_some(self.due)
+    }
+
+    /// Stops the writes, and begins to read.
+    pub(super) fn read(&mut self) {
+        self.reads.get_or_insert(if self.acknowledged.is_empty() { READS } else { 0 });
+    }
+
+    pub(super) fn is_read(&self) -> bool {
+        self.reads >= Some(READS)
+    }
+
+    pub(super) fn loss(&self) -> Option<Loss> {
+        let written = self.acknowledged.len();
+        (written > 0).then(|| Loss { place: self.place.clone(), written, lost: self.lost })
+    }
+
+    pub(super) fn proceed(&mut self, step: &mut Step<'_>, visits: &mut Visits) {
+        if self.due().is_some_and(|due| due <= step.now) {
+            self.begin_task(step);
+        }
+        let Some((began, conversation)) = self.began.zip(self.conversation.as_mut()) else { return };
+        let Some((task, reply)) = conversation.poll(step.network, step.now) else { return };
+        self.error = match &reply {
+            Reply::Denied(why) | Reply::Failed(why) => Some(why.clone()),
+            _ => None,
+        };
+        if self.error.is_some() {
+            conversation.close(step.network);
+            self.conversation = None;
+        } else {
+            self.answered = began;
+        }
+        (self.began, self.due) =
+            (None, began + if self.probe.is_public { step.rehearsed.interval } else { EVERY });
+        match (task, &reply, &mut self.reads) {
+            (Task::Write(marker), Reply::Ok, _) => _ = self.acknowledged.insert(marker),
+            (_, Reply::Markers(found), Some(reads)) => {
+                let kept =
+                    BTreeSet::from_iter(found.iter().filter(|it| self.acknowledged.contains(it))).len();
+                self.lost = Some(self.acknowledged.len() - kept);
+                (*reads, self.due) =
+                    (if self.lost == Some(0) { READS } else { *reads + 1 }, step.now + BETWEEN_READS);
+            }
+            (_, _, Some(reads)) => (*reads, self.due) = (*reads + 1, step.now + BETWEEN_READS),
+            _ => {}
+        }
+        if self.probe.is_public && self.reads.is_none() {
+            let name =
+                format!("{} `{}`", if self.probe.writes { "a write to" } else { "a request to" }, self.place);
+            visits.add(name, began..step.now, self.error.clone());
+        }
+    }
+
+    fn begin_task(&mut self, step: &mut Step<'_>) {
+        self.last += 1;
+        let is_prepared = self.conversation.is_some() && self.acknowledged.contains(&(self.last - 1));
+        let tasks: &[Task] = match (self.reads, is_prepared) {
+            (Some(_), _) => &[Task::ReadAll],
+            (None, true) => &[Task::Write(self.last)],
+            (None, false) => &[Task::Prepare, Task::Write(self.last)],
+        };
+        let conversation = self.conversation.get_or_insert_with(|| {
+            let to =
+                SocketAddrV4::new(step.address_of(&self.probe.service, self.probe.replica), self.probe.port);
+            let kind = kind_named(&self.probe.kind).expect("the plan is checked");
+            Conversation::new(step.network, to, (kind.open)(&self.login, self.last))
+        });
+        conversation.ask(tasks, step.now + step.stack.written.timeout);
+        self.began = Some(step.now);
+    }
+}

@@ -1,0 +1,335 @@
+//! The end of a run: the users wait until the stack works again, read what they have written, and let the suite run again.
+
+use std::collections::BTreeSet;
+
+use stormglass_core::id::Address;
+use stormglass_core::time::{Duration, Time};
+
+use super::findings::{Findings, check};
+use super::markers::Markers;
+use super::suite::{Attempts, command_suite, excuses, judge_first_passes};
+use super::traffic::Traffic;
+use super::visits::{Step, Visits};
+use super::{duplicates, objectives};
+use crate::system::host::calls::Call;
+use crate::system::host::cluster_state::ClusterState;
+use crate::system::host::context::Cx;
+use crate::system::host::stack_state::{StackState, Wanted};
+use crate::system::workloads::stack::Recover;
+
+/// Requests must succeed for this long, and for two rounds.
+const STABLE: Duration = Duration::from_secs(3);
+/// Users who still get errors after this time send a quarter as many requests.
+const DISCOURAGED: Duration = Duration::from_secs(20);
+/// The longest timeout that is a common default is five minutes.
+const LONGEST_WAIT: Duration = Duration::from_secs(330);
+/// The evidence is about this last part of the wait.
+const RECENT: Duration = Duration::from_secs(15);
+
+#[derive(Clone)]
+pub(super) struct Recovery {
+    settings: Recover,
+    /// Whether the suite was held since the fault.
+    is_held: bool,
+    began: Time,
+    /// When the fault has ended. A replacement does so when its last container has started.
+    calm: Time,
+    is_discouraged: bool,
+    has_recovered: bool,
+    phase: Phase,
+}
+
+#[derive(Clone)]
+enum Phase {
+    Returning,
+    /// The users have stopped, and wait for the health checks and for the suite.
+    Resting,
+    Reading,
+    Testing(Attempts),
+}
+
+pub(super) struct Sources<'s> {
+    pub(super) traffic: &'s mut Traffic,
+    pub(super) markers: &'s mut [Markers],
+    pub(super) visits: &'s Visits,
+}
+
+/// What does not work again.
+enum Trouble<'t> {
+    Requests,
+    Database(&'t Markers),
+    /// A service has stopped calling a port.
+    Silence(&'t str, u16),
+}
+
+impl Recovery {
+    pub(super) fn new(settings: Recover, began: Time, state: &StackState) -> Recovery {
+        let (is_held, phase) = (state.suite.wanted == Wanted::Held, Phase::Returning);
+        Recovery { settings, is_held, began, calm: began, is_discouraged: false, has_recovered: true, phase }
+    }
+
+    /// Returns whether all is judged.
+    pub(super) fn proceed(
+        &mut self,
+        sources: Sources<'_>,
+        findings: &mut Findings,
+        step: &mut Step<'_>,
+        cx: &mut Cx<'_>,
+    ) -> bool {
+        if !cx.commons().platform.orders.is_empty() && step.now.since(self.began) < LONGEST_WAIT {
+            self.calm = step.now;
+            return false;
+        }
+        let Sources { traffic, markers, visits } = sources;
+        if let Phase::Testing(attempts) = &mut self.phase {
+            return attempts.proceed(&self.settings, findings, step, cx)
+                && self.finish(visits, findings, step, ClusterState::stack(cx));
+        }
+        match self.phase.clone() {
+            Phase::Returning
+                if self.has_returned((traffic, markers, visits), findings, step, ClusterState::stack(cx)) =>
+            {
+                traffic.pace = None;
+                markers.iter_mut().for_each(Markers::read);
+                self.phase = Phase::Reading;
+            }
+            Phase::Reading
+                if (!self.has_recovered || traffic.check_created(step))
+                    && markers.iter().all(Markers::is_read) =>
+            {
+                self.phase = Phase::Resting;
+            }
+            Phase::Resting if self.has_rested(findings, step, cx) => {
+                let state = ClusterState::stack(cx);
+                duplicates::judge(state, step.member, findings);
+                judge_first_passes(state, (&self.settings, self.is_held), step, findings);
+                self.measure(Sources { traffic, markers, visits }, findings, step, state);
+                if !self.settings.tests_again || step.rehearsed.suite.is_none() || findings.has_violation() {
+                    return self.finish(visits, findings, step, state);
+                }
+                self.phase = Phase::Testing(Attempts::new(state, step.now));
+            }
+            _ => {}
+        }
+        false
+    }
+
+    /// Whether the stack works again, or has had its time for that.
+    fn has_returned(
+        &mut self,
+        (traffic, markers, visits): (&mut Traffic, &[Markers], &Visits),
+        findings: &mut Findings,
+        step: &Step<'_>,
+        state: &mut StackState,
+    ) -> bool {
+        let waited = step.now.since(self.calm);
+        let stranded = state
+            .wiretap
+            .stranded()
+            .find(|call| call.caller != step.member.address && !is_of_suite(call, step));
+        if let Some(call) = stranded.filter(|call| step.now.since(call.began) >= LONGEST_WAIT) {
+            report_stranded(call, step, findings);
+            self.has_recovered = self.trouble((traffic, markers, visits), step, state).is_none();
+            return true;
+        }
+        let Some(trouble) = self.trouble((traffic, markers, visits), step, state) else {
+            traffic.pace.take_if(|_| stranded.is_some());
+            if stranded.is_none() {
+                findings.judged(check::RECOVERS, usize::from(visits.len() > 0 || !markers.is_empty()));
+            }
+            return stranded.is_none();
+        };
+        if waited >= DISCOURAGED && !std::mem::replace(&mut self.is_discouraged, true) {
+            traffic.pace = traffic.pace.map(|(every, due)| (every * 4, due));
+        }
+        if waited < step.rehearsed.patience + traffic.round() * 2 || stranded.is_some() {
+            return false;
+        }
+        self.has_recovered = false;
+        self.report(&trouble, visits, findings, step, state);
+        true
+    }
+
+    fn trouble<'t>(
+        &self,
+        (traffic, markers, visits): (&Traffic, &'t [Markers], &Visits),
+        step: &Step<'t>,
+        state: &StackState,
+    ) -> Option<Trouble<'t>> {
+        let failed = visits.last_failure().map_or(self.calm, |it| it.span.start.max(self.calm));
+        // Refusals get some time to end too.
+        if visits.still_refused().is_some() && step.now.since(self.calm) < step.rehearsed.patience {
+            return Some(Trouble::Requests);
+        }
+        let known_until = traffic.oldest().unwrap_or(step.now);
+        if visits.len() > 0 && known_until < failed + STABLE.max(traffic.round() * 2) {
+            return Some(Trouble::Requests);
+        }
+        if let Some(markers) = markers.iter().find(|it| it.answered <= self.calm) {
+            return Some(Trouble::Database(markers));
+        }
+        let is_silent = |(service, port): &&(String, u16)| {
+            let nodes = step.member.layout.nodes_of(step.group_of(service));
+            nodes.iter().all(|&node| {
+                state.wiretap.last_success.get(&(node.into(), *port)).is_none_or(|&at| at <= self.calm)
+            })
+        };
+        let callers = if traffic.pace.is_some() { &step.rehearsed.callers[..] } else { &[] };
+        callers.iter().find(is_silent).map(|(service, port)| Trouble::Silence(service, *port))
+    }
+
+    fn report(
+        &self,
+        trouble: &Trouble<'_>,
+        visits: &Visits,
+        findings: &mut Findings,
+        step: &Step<'_>,
+        state: &StackState,
+    ) {
+        let (member, waited) = (step.member, step.now.since(self.calm).rough());
+        let recent =
+            Time::ZERO + step.now.since(Time::ZERO).saturating_sub(RECENT + step.stack.written.timeout);
+        let (culprit, summary): (Option<Address>, _) = match (trouble, visits.last_failure()) {
+            (Trouble::Requests, Some(failure)) => {
+                let ((all, failed), error) =
+                    (visits.count(&failure.kind, recent), failure.error.as_deref().unwrap_or_default());
+                let summary = format!(
+                    "`{}` still fails {waited} after the fault: {error}, in {failed} of its last {all} requests",
+                    failure.kind
+                );
+                (deepest_failure(&state.wiretap.calls_since(recent), step.now), summary.replace("``", ""))
+            }
+            (Trouble::Requests, None) => (None, format!("requests are still open {waited} after the fault")),
+            (Trouble::Database(markers), _) => {
+                let why = markers.error.as_deref().unwrap_or("no answer");
+                (None, format!("`{}` still does not answer {waited} after the fault: {why}", markers.place))
+            }
+            (Trouble::Silence(service, port), _) => (
+                Some(member.layout.nodes_of(step.group_of(service))[0].into()),
+                format!(
+                    "`{service}` has called port {port} all the time before the fault, and has not succeeded once in the {waited} after it"
+                ),
+            ),
+        };
+        let service = culprit.map(|host| member.service_of(host));
+        if excuses(&self.settings, &summary, findings, step, state) {
+            return;
+        }
+        let mut evidence = Vec::new();
+        if let Some(host) = culprit {
+            let (name, group) = (member.name_of(host), member.group_of(host));
+            evidence
+                .extend(state.last_lines.get(&host).map(|line| format!("the last line of `{name}`: {line}")));
+            if group.is_some_and(|it| it.launch().health.is_some()) && !state.unsteady.contains(&host) {
+                evidence
+                    .push(format!("the health check of `{name}` still passes, so nothing would restart it"));
+            }
+        }
+        let rule = match (trouble, service) {
+            (Trouble::Database(markers), _) => format!("`{}` does not answer again", markers.place),
+            (_, Some(service)) => format!("`{service}` does not work again"),
+            (_, None) => "requests do not succeed again".to_owned(),
+        };
+        findings.violated(check::RECOVERS, rule.clone(), format!("{rule}: {summary}"), evidence);
+    }
+
+    /// Waits for the health checks and for the first pass of the suite, as long as they may take.
+    fn has_rested(&self, findings: &Findings, step: &Step<'_>, cx: &mut Cx<'_>) -> bool {
+        let checks = step.member.settings.groups.iter().filter_map(|group| group.launch().health.as_ref());
+        let longest =
+            checks.map(|it| it.interval * 2 + it.start_period).max().unwrap_or_default().min(LONGEST_WAIT);
+        let (patience, state) = (step.rehearsed.patience, ClusterState::stack(cx));
+        let (waited, wanted) = (step.now.since(self.calm), state.suite.wanted);
+        let is_steady = state.is_steady(self.calm, step.now) || waited >= patience + longest;
+        let lasts = step.rehearsed.suite.as_ref().map_or(Duration::ZERO, |it| it.lasts);
+        let limit = patience * if self.is_held { 3 } else { 2 } + lasts * 3;
+        match wanted {
+            Wanted::Held if waited >= patience && is_steady => {
+                command_suite(Wanted::Running, step.member, cx);
+            }
+            Wanted::Running if waited >= limit || findings.has_violation() => {
+                command_suite(Wanted::Stopped, step.member, cx);
+            }
+            _ => return is_steady && !state.suite.is_busy(),
+        }
+        false
+    }
+
+    fn measure(&self, sources: Sources<'_>, findings: &mut Findings, step: &Step<'_>, state: &StackState) {
+        let Sources { traffic, markers, visits } = sources;
+        if visits.len() == 0 && markers.is_empty() {
+            return;
+        }
+        let refused = visits.still_refused();
+        if let Some(visit) = refused {
+            let error = visit.error.as_deref().unwrap_or_default();
+            findings.warn(format!(
+                "at the end of a run, `{}` still gets {error}, which it did not get before",
+                visit.kind
+            ));
+        }
+        let mut measured = visits.measure((self.has_recovered && refused.is_none()).then_some(self.calm));
+        measured.losses =
+            traffic.losses().into_iter().chain(markers.iter().filter_map(Markers::loss)).collect();
+        let calls = state.wiretap.calls_since(Time::ZERO);
+        let erring =
+            calls.iter().filter(|call| call.status().is_some_and(|it| it >= 500)).map(|call| call.callee);
+        let is_green = |host: &Address| {
+            step.member.group_of(*host).is_some_and(|it| it.launch().health.is_some())
+                && !state.were_unsteady.contains(host)
+        };
+        let green = BTreeSet::from_iter(erring.filter(is_green).map(|host| step.member.service_of(host)));
+        measured.green = green.into_iter().map(str::to_owned).collect();
+        objectives::judge(&measured, &self.settings, &step.stack.written.objectives, findings);
+        findings.measured = Some(measured);
+    }
+
+    fn finish(&self, visits: &Visits, findings: &mut Findings, step: &Step<'_>, state: &StackState) -> bool {
+        let calls = state.wiretap.calls_since(Time::ZERO);
+        findings.count_requests(visits.len() + calls.iter().filter(|call| is_of_suite(call, step)).count());
+        let of_services = |call: &&&Call| {
+            call.caller != step.member.address && !is_of_suite(call, step) && !call.name.is_empty()
+        };
+        findings.judged(check::REQUESTS_END, calls.iter().filter(of_services).count());
+        true
+    }
+}
+
+fn is_of_suite(call: &Call, step: &Step<'_>) -> bool {
+    step.member.is_suite(call.caller)
+}
+
+fn report_stranded(call: &Call, step: &Step<'_>, findings: &mut Findings) {
+    let (member, waited) = (step.member, step.now.since(call.began).rough());
+    let (caller, callee) = (member.service_of(call.caller), member.service_of(call.callee));
+    let summary = format!(
+        "`{}` has waited {waited} for the answer to `{}`, which `{}` has lost with its power",
+        member.name_of(call.caller),
+        call.name,
+        member.name_of(call.callee)
+    );
+    let help = "nothing ends this wait, except perhaps a keepalive after hours; give the request a timeout"
+        .to_owned();
+    findings.violated(
+        check::REQUESTS_END,
+        format!("`{caller}` waits for `{callee}` without a timeout"),
+        summary,
+        vec![help],
+    );
+}
+
+/// The host that answers the last failed call of a chain: it fails although none of its own calls does, or it fails to call.
+fn deepest_failure(calls: &[&Call], now: Time) -> Option<Address> {
+    let failed = Vec::from_iter(calls.iter().filter(|call| call.failure().is_some() && call.ended.is_some()));
+    let mut call = failed.iter().rfind(|call| call.caller.client().is_some())?;
+    for _ in 0..16 {
+        let is_inside = |inner: &&&&Call| {
+            inner.caller == call.callee && (call.began..=call.ended.unwrap_or(now)).contains(&inner.began)
+        };
+        match failed.iter().rfind(is_inside) {
+            Some(inner) if inner.is_http() => call = inner,
+            _ => break,
+        }
+    }
+    Some(call.callee)
+}

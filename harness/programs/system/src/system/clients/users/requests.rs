@@ -1,0 +1,111 @@
+//! The bytes of the users' requests.
+
+use std::fmt::Write as _;
+
+use serde_json::Value;
+use stormglass_core::random::mix;
+use stormglass_files::programs::{Entry, Stack, UserRequest};
+
+use crate::system::host::calls::REQUEST_NUMBER;
+
+/// The request with this number.
+pub(crate) fn bytes(request: &UserRequest, entry: &Entry, stack: &Stack, number: u64) -> Vec<u8> {
+    let [high, low] = [1, 2].map(|part| mix(number, part));
+    let uuid = format!(
+        "{:08x}-{:04x}-4{:03x}-8{:03x}-{:012x}",
+        high >> 32,
+        high >> 16 & 0xffff,
+        high & 0xfff,
+        low >> 52,
+        low & 0xffff_ffff_ffff
+    );
+    let fill = |text: &str| text.replace("{n}", &number.to_string()).replace("{uuid}", &uuid);
+    let (body, host) =
+        (fill(&request.body), entry.host.clone().unwrap_or_else(|| format!("localhost:{}", entry.port)));
+    let (length, numbered) = (body.len().to_string(), number.to_string());
+    let kind = if body.trim_start().starts_with(['{', '[']) {
+        "application/json"
+    } else {
+        "application/x-www-form-urlencoded"
+    };
+    let has_body = !body.is_empty() || !request.request.starts_with("GET ");
+    let own = [("Connection", "close"), (REQUEST_NUMBER, &numbered)]
+        .into_iter()
+        .chain(has_body.then_some(("Content-Length", &length[..])));
+    let written = request.headers.iter().chain(&stack.headers).map(|(name, value)| (&name[..], &value[..]));
+    let usual = [("Host", &host[..]), ("Accept", "*/*"), ("User-Agent", "stormglass")];
+    let usual = usual.into_iter().chain((!body.is_empty()).then_some(("Content-Type", kind)));
+    let (mut text, mut names) = (format!("{} HTTP/1.1\r\n", fill(&request.request)), Vec::new());
+    for (name, value) in own.chain(written).chain(usual) {
+        if !names.contains(&name.to_ascii_lowercase()) {
+            names.push(name.to_ascii_lowercase());
+            _ = write!(text, "{name}: {}\r\n", fill(value));
+        }
+    }
+    format!("{text}\r\n{body}").into_bytes()
+}
+
+/// The request that reads what another one has created; `None` if the body of its answer lacks a value for it.
+pub(crate) fn read_back(request: &UserRequest, body: &[u8]) -> Option<UserRequest> {
+    let (mut rest, mut line) = (request.then.as_deref()?, String::new());
+    let json: Option<Value> = serde_json::from_slice(body).ok();
+    while let Some((before, (pointer, after))) =
+        rest.split_once("{/").and_then(|it| Some((it.0, it.1.split_once('}')?)))
+    {
+        let value = match json.as_ref()?.pointer(&format!("/{pointer}"))? {
+            Value::String(text) => text.clone(),
+            Value::Number(number) => number.to_string(),
+            _ => return None,
+        };
+        line += before;
+        for byte in value.bytes() {
+            match byte.is_ascii_alphanumeric() || b"-._~".contains(&byte) {
+                true => line.push(byte.into()),
+                false => _ = write!(line, "%{byte:02X}"),
+            }
+        }
+        rest = after;
+    }
+    let mut read = UserRequest::new(line + rest);
+    read.headers.extend(
+        request.headers.clone().into_iter().filter(|(name, _)| !name.eq_ignore_ascii_case("content-type")),
+    );
+    Some(read)
+}
+
+/// What reports call a request. Its query may have secrets.
+pub(crate) fn title(line: &str) -> String {
+    line.split('?').next().unwrap_or_default().replace("{/", "{")
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_value_of_an_answer_stays_one_part_of_the_path() {
+        let mut request = UserRequest::new("POST /a".to_owned());
+        request.then = Some("GET /a/{/data/id}/{/n}".to_owned());
+        let read = |body: &str| read_back(&request, body.as_bytes()).map(|it| it.request);
+        assert_eq!(read(r#"{"data": {"id": "x/y\r\n"}, "n": 7}"#).unwrap(), "GET /a/x%2Fy%0D%0A/7");
+        assert_eq!([read(r#"{"data": {}, "n": 7}"#), read("<html>")], [None, None]);
+    }
+
+    #[test]
+    fn each_request_has_its_own_number_and_one_of_each_header() {
+        let mut request = UserRequest::new("POST /a/{n}".to_owned());
+        (request.body, request.headers) =
+            (r#"{"id": "{uuid}"}"#.to_owned(), [("host".into(), "shop".into())].into());
+        let text = |number| {
+            String::from_utf8(bytes(&request, &Entry::new("a".into(), 80), &Stack::default(), number))
+                .unwrap()
+        };
+        assert!(text(7).starts_with("POST /a/7 HTTP/1.1\r\n") && text(7).contains("Content-Length: 46\r\n"));
+        assert!(
+            text(7).contains("host: shop\r\n")
+                && !text(7).contains("Host")
+                && text(7).contains("application/json")
+        );
+        assert_ne!(text(7).split("\r\n\r\n").last(), text(8).split("\r\n\r\n").last());
+    }
+}

@@ -1,0 +1,164 @@
+//! The finished requests of the users, and the figures that follow from them.
+
+use std::collections::BTreeMap;
+use std::net::Ipv4Addr;
+use std::ops::Range;
+
+use stormglass_core::time::{Duration, Time};
+use stormglass_explore::internal::resilience::Measured;
+use stormglass_files::programs::rehearsed::Rehearsed;
+use stormglass_linux::net::Network;
+
+use crate::system::host::member::Member;
+use crate::system::settings::layout::ip_of;
+use crate::system::settings::stack::StackSettings;
+
+/// What the parts of the users have in one step.
+pub(super) struct Step<'s> {
+    pub(super) network: &'s mut Network,
+    pub(super) member: &'s Member,
+    pub(super) stack: &'s StackSettings,
+    pub(super) rehearsed: &'s Rehearsed,
+    pub(super) now: Time,
+}
+
+#[derive(Clone, Default)]
+pub(crate) struct Visits(Vec<Visit>);
+
+#[derive(Clone)]
+pub(super) struct Visit {
+    pub(super) kind: String,
+    pub(super) span: Range<Time>,
+    pub(super) error: Option<String>,
+    /// Whether its error may be right for ever, such as a 401 after the loss of a session.
+    is_refused: bool,
+}
+
+impl Step<'_> {
+    pub(super) fn group_of(&self, service: &str) -> usize {
+        self.member
+            .settings
+            .groups
+            .iter()
+            .position(|group| group.name == service)
+            .expect("the plan is checked")
+    }
+
+    pub(super) fn address_of(&self, service: &str, replica: usize) -> Ipv4Addr {
+        let nodes = self.member.layout.nodes_of(self.group_of(service));
+        ip_of(nodes[replica % nodes.len()].into())
+    }
+}
+
+impl Visits {
+    pub(super) fn add(&mut self, kind: String, span: Range<Time>, error: Option<String>) {
+        self.0.push(Visit { kind, span, error, is_refused: false });
+    }
+
+    pub(super) fn add_refused(&mut self, kind: String, span: Range<Time>, error: String) {
+        self.0.push(Visit { kind, span, error: Some(error), is_refused: true });
+    }
+
+    /// A request that was refused, and after which none of its kind has succeeded.
+    pub(super) fn still_refused(&self) -> Option<&Visit> {
+        let is_last =
+            |(index, own): &(usize, &Visit)| self.0[index + 1..].iter().all(|it| it.kind != own.kind);
+        self.0.iter().enumerate().filter(|(_, it)| it.is_refused).find(is_last).map(|(_, it)| it)
+    }
+
+    pub(super) const fn len(&self) -> usize {
+        self.0.len()
+    }
+
+    /// The failed request that began last. Refusals do not count.
+    pub(super) fn last_failure(&self) -> Option<&Visit> {
+        self.0.iter().filter(|it| it.error.is_some() && !it.is_refused).max_by_key(|it| it.span.start)
+    }
+
+    /// How many requests of a kind have begun since then, and how many of them have failed.
+    pub(super) fn count(&self, kind: &str, since: Time) -> (usize, usize) {
+        let own = self.0.iter().filter(|it| it.kind == kind && it.span.start >= since);
+        (own.clone().count(), own.filter(|it| it.error.is_some()).count())
+    }
+
+    /// The kinds of requests that have failed in this time, and of which none that began in its second half has succeeded within it.
+    pub(crate) fn unavailable(&self, fault: &Range<Time>) -> Vec<String> {
+        let middle = fault.start + fault.end.since(fault.start) / 2;
+        let is_late = |it: &Visit| (middle..fault.end).contains(&it.span.start);
+        let has_worked = |kind: &str| {
+            self.0
+                .iter()
+                .any(|it| it.kind == kind && it.error.is_none() && is_late(it) && it.span.end <= fault.end)
+        };
+        let failed = self.0.iter().filter(|it| it.error.is_some() && fault.contains(&it.span.start));
+        let mut kinds = Vec::from_iter(failed.map(|it| it.kind.clone()));
+        kinds.sort_unstable();
+        kinds.dedup();
+        kinds.retain(|kind| !has_worked(kind));
+        kinds
+    }
+
+    /// `calm` is the end of the fault, or `None` if the stack has not worked again.
+    pub(super) fn measure(&self, calm: Option<Time>) -> Measured {
+        let (mut errors, mut measured) =
+            (BTreeMap::new(), Measured { requests: self.0.len(), ..Measured::default() });
+        for Visit { kind, span, error, .. } in &self.0 {
+            match error {
+                Some(error) => *errors.entry((kind.clone(), error.clone())).or_insert(0) += 1,
+                None => measured.slowest = measured.slowest.max(span.end.since(span.start)),
+            }
+        }
+        measured.failed = errors.values().sum();
+        measured.errors = errors.into_iter().map(|((kind, error), count)| (kind, error, count)).collect();
+        measured.errors.sort_by_key(|it| std::cmp::Reverse(it.2));
+        let outage = self.outage();
+        measured.downtime = outage.as_ref().map_or(Duration::ZERO, |it| it.end.since(it.start));
+        measured.recovery =
+            calm.map(|calm| outage.map_or(Duration::ZERO, |it| it.end.max(calm).since(calm.max(it.start))));
+        measured
+    }
+
+    /// From the beginning of the first request that has failed until one that began after the last failure has succeeded.
+    fn outage(&self) -> Option<Range<Time>> {
+        let first = self.0.iter().filter(|it| it.error.is_some()).map(|it| it.span.start).min()?;
+        let failing = |kind: &str| self.0.iter().any(|it| it.kind == kind && it.error.is_some());
+        let last = self.0.iter().filter(|it| it.error.is_some()).max_by_key(|it| it.span.start)?;
+        let later = self.0.iter().filter(|it| it.span.start > last.span.start && failing(&it.kind));
+        Some(first..later.map(|it| it.span.end).min().unwrap_or(last.span.end))
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    /// A request each second, which takes 10 ms, of which those in `failing` fail.
+    fn visits(failing: Range<u64>) -> Visits {
+        let mut visits = Visits::default();
+        for second in 0..30 {
+            let span = at(second * 1_000)..at(second * 1_000 + 10);
+            visits.add("GET /health".to_owned(), span.clone(), None);
+            visits.add("GET /".to_owned(), span, failing.contains(&second).then(|| "503".to_owned()));
+        }
+        visits
+    }
+
+    fn at(millis: u64) -> Time {
+        Time::ZERO + Duration::from_millis(millis)
+    }
+
+    #[test]
+    fn an_outage_lasts_until_a_request_succeeds_again() {
+        let measured = visits(5..17).measure(Some(at(15_000)));
+        assert_eq!((measured.requests, measured.failed), (60, 12));
+        assert_eq!((measured.downtime.as_millis(), measured.recovery.unwrap().as_millis()), (12_010, 2_010));
+        assert_eq!(visits(5..7).measure(Some(at(15_000))).recovery, Some(Duration::ZERO));
+        assert_eq!(visits(0..0).measure(Some(at(15_000))).downtime, Duration::ZERO);
+    }
+
+    #[test]
+    fn a_failover_within_the_fault_leaves_nothing_unavailable() {
+        assert_eq!(visits(5..15).unavailable(&(at(5_000)..at(15_000))), ["GET /"]);
+        assert!(visits(5..13).unavailable(&(at(5_000)..at(15_000))).is_empty());
+    }
+}

@@ -1,0 +1,325 @@
+//! Finds the requests of HTTP that work without faults: the written ones, or else the pages that a visitor would find.
+
+use stormglass_core::time::{Duration, Time};
+use stormglass_files::programs::rehearsed::{Rehearsed, Visit};
+use stormglass_files::programs::{Entry, UserRequest};
+use stormglass_plan::problem::Problem;
+
+use super::stage::Stage;
+use crate::system::clients::users::{
+    Errand, HttpAnswer, NOT_HTTP, TIMEOUT, read_back, request_bytes, request_title,
+};
+use crate::system::host::calls::error_of_answer;
+use crate::system::output::text::excerpt;
+
+/// Each request must work this often, and the rounds are this far apart.
+const ROUNDS: usize = 3;
+const PAUSE: Duration = Duration::from_secs(1);
+/// How long a published port may take to answer, once all services count as ready.
+const PATIENCE: Duration = Duration::from_secs(90);
+const MOST_PAGES: usize = 4;
+/// The numbers of the rehearsal's requests begin here.
+const FIRST_NUMBER: u64 = 900_000;
+/// A visitor follows no link with one of these words.
+const AVOIDED: [&str; 12] = [
+    "logout", "log-out", "signout", "sign_out", "delete", "remove", "reset", "shutdown", "stop", "restart",
+    "static", "assets",
+];
+
+struct Rehearsal<'a, 'r> {
+    stage: &'a mut Stage<'r>,
+    number: u64,
+}
+
+/// Why a request is not sent.
+struct Failure {
+    text: String,
+    /// Whether the stack has failed, and has not just refused it.
+    is_of_server: bool,
+}
+
+pub(super) fn await_entries(stage: &mut Stage<'_>) -> Time {
+    let (entries, mut answered, deadline) = (stage.entries(), Time::ZERO, stage.now + PATIENCE);
+    let mut rehearsal = Rehearsal { stage, number: 0 };
+    for entry in &entries {
+        let (node, mut has_waited) = (rehearsal.stage.nodes_of(&entry.to)[0], false);
+        loop {
+            let (ports, is_running) = rehearsal
+                .stage
+                .node(node)
+                .map(|it| (it.host.listening_ports(), it.is_running()))
+                .unwrap_or_default();
+            let listens = entries.iter().any(|it| it.to == entry.to && ports.contains(&it.port));
+            let is_database = stormglass_probes::KINDS.iter().any(|kind| kind.port == entry.port);
+            let is_starting = match ports.contains(&entry.port) {
+                true => {
+                    !is_database
+                        && rehearsal.fetch(entry, &page("/")).is_ok_and(|it| (502..=504).contains(&it.status))
+                }
+                false => is_running && !listens,
+            };
+            if !is_starting || rehearsal.stage.now >= deadline {
+                answered = if has_waited && !is_starting { rehearsal.stage.now } else { answered };
+                break;
+            }
+            has_waited = true;
+            rehearsal.stage.wait(PAUSE);
+        }
+    }
+    answered
+}
+
+/// Returns when each round began, and when the last one ended. `databases` are the services that get no request of HTTP.
+///
+/// # Errors
+/// If a request fails that the user has written.
+pub(super) fn rehearse(
+    stage: &mut Stage<'_>,
+    databases: &[String],
+    rehearsed: &mut Rehearsed,
+) -> Result<Vec<Time>, Problem> {
+    let (mut entries, written) = (stage.entries(), stage.stack().written.clone());
+    entries.retain(|entry| !databases.contains(&entry.to));
+    let (mut rehearsal, mut failures) = (Rehearsal { stage, number: FIRST_NUMBER }, Vec::new());
+    let mut visits = Vec::new();
+    for (index, request) in written.written_requests().iter().enumerate() {
+        match rehearsal.place(request, &entries) {
+            Ok(entry) => visits.push(Visit {
+                entry,
+                written: Some(index),
+                page: String::new(),
+                reads_back: request.then.is_some(),
+                usual: Vec::new(),
+            }),
+            Err(failure) => failures.push((Some(index), request_title(&request.request), failure)),
+        }
+    }
+    if written.requests.is_none() || written.made_from.is_some() && visits.is_empty() {
+        entries
+            .iter()
+            .for_each(|entry| visits.extend(rehearsal.pages(entry, &mut failures, &mut rehearsed.guesses)));
+    }
+    let mut rounds = Vec::new();
+    for _ in 0..if visits.is_empty() { 0 } else { ROUNDS } {
+        rounds.push(rehearsal.stage.now);
+        visits.retain_mut(|visit| {
+            let request = rehearsal.stage.stack().request(visit);
+            let result = rehearsal.visit(visit, &request, &mut failures);
+            result
+                .map_err(|failure| failures.push((visit.written, request_title(&request.request), failure)))
+                .is_ok()
+        });
+        rehearsal.stage.wait(PAUSE);
+    }
+    rounds.push(rehearsal.stage.now);
+    if let Some((Some(index), title, failure)) = failures.first().filter(|_| written.made_from.is_none()) {
+        let message = format!("without any fault, `{title}` fails: {}", failure.text);
+        return Err(Problem::new(format!("params.stack.requests[{index}]"), message));
+    }
+    describe(&visits, &failures, rehearsal.stage, rehearsed);
+    rehearsed.requests = visits;
+    Ok(rounds)
+}
+
+type Failures = Vec<(Option<usize>, String, Failure)>;
+
+fn describe(visits: &[Visit], failures: &Failures, stage: &Stage<'_>, rehearsed: &mut Rehearsed) {
+    let stack = stage.stack();
+    let listed = |titles: Vec<String>| {
+        let more = titles
+            .len()
+            .checked_sub(6)
+            .filter(|&more| more > 0)
+            .map(|more| format!(" and {more} more"))
+            .unwrap_or_default();
+        format!("{}{more}", titles[..titles.len().min(6)].join(", "))
+    };
+    let mut entries = Vec::from_iter(visits.iter().map(|it| (&it.entry, it.written.is_some())));
+    entries.dedup();
+    for (entry, is_written) in entries {
+        let own = visits
+            .iter()
+            .filter(|it| it.entry == *entry)
+            .map(|it| format!("`{}`", request_title(&stack.request(it).request)));
+        let origin = match (&stack.written.made_from, is_written) {
+            (Some(file), true) => format!(", from {file}"),
+            (None, true) => String::new(),
+            _ => "; other requests can be written under `requests`, or in an OpenAPI file".to_owned(),
+        };
+        let guess =
+            format!("users send {} to port {} of `{}`{origin}", listed(own.collect()), entry.port, entry.to);
+        rehearsed.guesses.extend((!rehearsed.guesses.contains(&guess)).then_some(guess));
+    }
+    let (failed, refused): (Vec<_>, Vec<_>) = failures.iter().partition(|(.., it)| it.is_of_server);
+    if let Some((_, title, failure)) = failed.first() {
+        let others = Vec::from_iter(failed[1..].iter().map(|(_, title, _)| format!("`{title}`")));
+        let others = if others.is_empty() { String::new() } else { format!(", like {}", listed(others)) };
+        rehearsed
+            .gaps
+            .push(format!("`{title}` fails without any fault{others}, and is not sent: {}", failure.text));
+    }
+    if let Some((_, _, failure)) = refused.first() {
+        let all = listed(refused.iter().map(|(_, title, _)| format!("`{title}`")).collect());
+        rehearsed.guesses.push(format!(
+            "these requests are refused, and are not sent: {all}; the first one: {}",
+            failure.text
+        ));
+    }
+    if !stack.written.left_out.is_empty() {
+        rehearsed
+            .guesses
+            .push(format!("these operations are left out: {}", listed(stack.written.left_out.clone())));
+    }
+}
+
+fn page(path: &str) -> UserRequest {
+    UserRequest::new(format!("GET {path}"))
+}
+
+impl Rehearsal<'_, '_> {
+    fn fetch(&mut self, entry: &Entry, request: &UserRequest) -> Result<HttpAnswer, String> {
+        self.number += 1;
+        let bytes = request_bytes(request, entry, &self.stage.stack().written, self.number);
+        match self
+            .stage
+            .send(Errand::Fetch(Stage::address(self.stage.nodes_of(&entry.to)[0], entry.port), bytes))
+        {
+            Errand::Fetched(result) => result,
+            _ => Err(TIMEOUT.to_owned()),
+        }
+    }
+
+    /// The answer, if its status is less than `bad`.
+    fn judged(&mut self, entry: &Entry, request: &UserRequest, bad: u16) -> Result<HttpAnswer, Failure> {
+        let since = self.stage.now;
+        let (text, is_of_server) = match self.fetch(entry, request) {
+            Ok(answer) if answer.status < bad => return Ok(answer),
+            Ok(answer) => {
+                let body =
+                    Some(answer.body.trim_ascii()).filter(|it| !it.starts_with(b"<")).unwrap_or_default();
+                (format!("{} {}", answer.status, excerpt(body)).trim_end().to_owned(), answer.status >= 500)
+            }
+            Err(why) if why.contains("refused") => {
+                (format!("nothing listens on port {} of `{}`", entry.port, entry.to), true)
+            }
+            Err(why) => (why, true),
+        };
+        Err(Failure {
+            text: if is_of_server { text + &self.stage.explain(since) } else { text },
+            is_of_server,
+        })
+    }
+
+    /// The first entry at which a written request succeeds.
+    fn place(&mut self, request: &UserRequest, entries: &[Entry]) -> Result<Entry, Failure> {
+        let mut best: Option<Failure> = None;
+        for entry in entries.iter().filter(|entry| request.to.as_ref().is_none_or(|to| *to == entry.to)) {
+            match self.judged(entry, request, 400) {
+                Ok(_) => return Ok(entry.clone()),
+                Err(failure)
+                    if best
+                        .as_ref()
+                        .is_none_or(|it| it.text.starts_with("404") || it.text.starts_with(NOT_HTTP)) =>
+                {
+                    best = Some(failure);
+                }
+                Err(_) => {}
+            }
+        }
+        let text = "its service publishes no port; name one under `entries`".to_owned();
+        Err(best.unwrap_or(Failure { text, is_of_server: true }))
+    }
+
+    /// The first page of an entry, the one to which it leads, and a few of its links. Any answer but an error shows that a server works.
+    fn pages(&mut self, entry: &Entry, failures: &mut Failures, guesses: &mut Vec<String>) -> Vec<Visit> {
+        let (mut open, mut found) = (vec!["/".to_owned()], Vec::new());
+        for index in 0..4 * MOST_PAGES {
+            let Some(path) = open.get(index).filter(|_| found.len() < MOST_PAGES).cloned() else { break };
+            match self.judged(entry, &page(&path), if index == 0 { 500 } else { 400 }) {
+                Ok(answer) => {
+                    for link in links(&answer) {
+                        open.extend((!open.contains(&link)).then_some(link));
+                    }
+                    found.push(Visit {
+                        entry: entry.clone(),
+                        written: None,
+                        page: path,
+                        reads_back: false,
+                        usual: Vec::new(),
+                    });
+                }
+                Err(failure) if index == 0 && !failure.text.starts_with(|it: char| it.is_ascii_digit()) => {
+                    let why = failure.text.split(';').next().unwrap_or_default();
+                    guesses.push(format!(
+                        "port {} of `{}` gets no requests, because it does not answer plain HTTP: {why}",
+                        entry.port, entry.to
+                    ));
+                }
+                Err(failure) if failure.is_of_server => failures.push((None, format!("GET {path}"), failure)),
+                Err(_) => {}
+            }
+        }
+        found
+    }
+
+    /// If only its `then` fails, the request is sent without that.
+    fn visit(
+        &mut self,
+        visit: &mut Visit,
+        request: &UserRequest,
+        failures: &mut Failures,
+    ) -> Result<(), Failure> {
+        let mut answers =
+            vec![self.judged(&visit.entry, request, if visit.written.is_some() { 400 } else { 500 })?];
+        if let Some(then) = &request.then {
+            let lacks = || {
+                let text = format!(
+                    "the answer has no such value; a JSON Pointer such as `{{/id}}` must fit {}",
+                    excerpt(&answers[0].body)
+                );
+                Failure { text, is_of_server: false }
+            };
+            let read = read_back(request, &answers[0].body).ok_or_else(lacks);
+            match read.and_then(|read| self.judged(&visit.entry, &read, 300)) {
+                Ok(answer) => answers.push(answer),
+                Err(mut failure) => {
+                    failure.text.extend(
+                        (then.contains('{') && !then.contains("{/"))
+                            .then_some("; write a value of the answer as `{/id}`"),
+                    );
+                    failures.push((
+                        visit.written,
+                        then.split('?').next().unwrap_or(then).to_owned(),
+                        failure,
+                    ));
+                    visit.reads_back = false;
+                }
+            }
+        }
+        for error in answers.iter().filter_map(|it| error_of_answer(it.status, &it.body)) {
+            visit.usual.extend((!visit.usual.contains(&error)).then_some(error));
+        }
+        Ok(())
+    }
+}
+
+/// The paths on the same server to which an answer leads.
+fn links(answer: &HttpAnswer) -> Vec<String> {
+    let text = String::from_utf8_lossy(&answer.body);
+    let anchors = text
+        .split("<a ")
+        .skip(1)
+        .filter_map(|tag| tag.split('>').next()?.split("href=").nth(1)?.get(1..)?.split(['"', '\'']).next());
+    let path = |link: &str| {
+        let link = link
+            .strip_prefix("http://localhost")
+            .map_or(link, |rest| rest.trim_start_matches(|it: char| it == ':' || it.is_ascii_digit()));
+        let path = link.split(['#', '?']).next()?;
+        let is_page = path.starts_with('/')
+            && !path.starts_with("//")
+            && path.bytes().all(|it| it.is_ascii_graphic() && it != b'{');
+        let is_avoided = AVOIDED.iter().any(|word| path.to_ascii_lowercase().contains(word));
+        (is_page && !is_avoided && path.len() < 200).then(|| path.to_owned())
+    };
+    answer.location.as_deref().into_iter().chain(anchors).filter_map(path).collect()
+}

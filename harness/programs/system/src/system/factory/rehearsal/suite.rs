@@ -1,0 +1,82 @@
+//! Runs the test suite twice without faults.
+
+use std::collections::BTreeSet;
+
+use stormglass_core::time::Duration;
+use stormglass_files::programs::rehearsed::{Rehearsed, Suite};
+use stormglass_plan::problem::Problem;
+
+use super::stage::Stage;
+use crate::system::clients::users::{Errand, errors_of};
+use crate::system::host::calls::Call;
+use crate::system::host::stack_state::Pass;
+
+/// The most virtual time that one pass may take.
+const LONGEST: Duration = Duration::from_secs(900);
+const STEP: Duration = Duration::from_millis(100);
+
+/// # Errors
+/// If its first pass fails.
+pub(super) fn rehearse(stage: &mut Stage<'_>, rehearsed: &mut Rehearsed) -> Result<Option<Suite>, Problem> {
+    let Some(name) = stage.stack().written.test.clone() else { return Ok(None) };
+    let problem = |text: String| Problem::new("params.stack.test", text);
+    let first = run(stage).map_err(|why| problem(format!("without any fault, the suite `{name}` {why}")))?;
+    if !first.has_passed() {
+        let how = first
+            .exit
+            .filter(|_| first.failed_tests().next().is_none())
+            .map_or("fails".to_owned(), |it| it.to_string());
+        let (member, lines) = (stage.member.clone(), first.complaints().join("\n  "));
+        let error = errors_of(&first, stage.state(), &member).into_iter().rfind(|it| it.failure().is_some());
+        let error = error
+            .map(|it| format!("\nits request `{}` gets: {}", it.title(), it.error().unwrap_or_default()));
+        let cause = error.map(|it| it + &stage.explain(first.began)).unwrap_or_default();
+        return Err(problem(format!("without any fault, the suite `{name}` {how}\n  {lines}{cause}"))
+            .help("it must pass before faults can show anything"));
+    }
+    let member = stage.member.clone();
+    if stage.state().wiretap.calls_since(first.began).iter().all(|call| !member.is_suite(call.caller)) {
+        return Err(problem(format!(
+            "the suite `{name}` passes, but has sent no request to another service"
+        ))
+        .help("name a service whose command runs integration tests"));
+    }
+    let second = run(stage).ok();
+    let errors = [&first].into_iter().chain(&second).flat_map(|pass| {
+        Vec::from_iter(errors_of(pass, stage.state(), &member).into_iter().filter_map(Call::error_class))
+    });
+    let usual_errors = BTreeSet::from_iter(errors).into_iter().collect();
+    let repeats = second.as_ref().is_some_and(Pass::has_passed);
+    let passed = second.iter().flat_map(|it| &it.tests).filter(|(_, failure)| !repeats && failure.is_none());
+    if !repeats {
+        rehearsed.guesses.push(format!("the suite `{name}` cannot run twice, so its pass after a recovery starts from a copy in which it has not run"));
+    }
+    if first.tests.is_empty() {
+        rehearsed.guesses.push(format!("the suite `{name}` writes no JUnit file, so it counts as one test"));
+    }
+    let lasts = first.ended.unwrap_or(first.began).since(first.began).rounded();
+    Ok(Some(Suite {
+        lasts,
+        repeats,
+        usual_errors,
+        repeating: passed.map(|(name, _)| name.clone()).collect(),
+    }))
+}
+
+fn run(stage: &mut Stage<'_>) -> Result<Pass, String> {
+    let (index, deadline) = (stage.state().suite.passes.len(), stage.now + LONGEST);
+    stage.send(Errand::RunSuite);
+    loop {
+        let pass = stage.state().suite.passes.get(index).cloned();
+        match (pass, stage.limit()) {
+            (Some(pass), _) if pass.ended.is_some() => return Ok(pass),
+            (_, Some(limit)) => return Err(format!("cannot run: {limit}")),
+            (pass, _) if stage.now >= deadline => {
+                let last =
+                    pass.and_then(|it| it.output.last().cloned()).map(|it| format!("; its last line: {it}"));
+                return Err(format!("has not ended after {LONGEST}{}", last.unwrap_or_default()));
+            }
+            _ => stage.wait(STEP),
+        }
+    }
+}

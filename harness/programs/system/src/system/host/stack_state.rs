@@ -1,0 +1,167 @@
+//! What the hosts of a stack tell its users: their calls, their logs, whether they are well, and how the test suite has ended.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use stormglass_core::id::Address;
+use stormglass_core::time::Time;
+use stormglass_linux::Exit;
+
+use super::event::Event;
+use super::wiretap::Wiretap;
+
+/// Later lines of logs are not kept for stories.
+const MOST_HAPPENINGS: usize = 20_000;
+/// This many of the last lines of a suite are kept.
+const LAST_LINES: usize = 400;
+
+#[derive(Clone, Default)]
+pub(crate) struct StackState {
+    pub(crate) wiretap: Wiretap,
+    /// The node whose step this is.
+    pub(crate) current: Option<Address>,
+    pub(crate) happenings: Vec<Happening>,
+    pub(crate) last_lines: BTreeMap<Address, String>,
+    /// When the nodes have synced a file.
+    pub(crate) syncs: Vec<(Time, Address)>,
+    /// The nodes that wait for something, such as their next health check, and those that have done so since the set-up.
+    pub(crate) unsteady: BTreeSet<Address>,
+    pub(crate) were_unsteady: BTreeSet<Address>,
+    /// When a caller has last tried an address that a container has left, with both of them.
+    pub(crate) old_address: Option<(Time, Address, Address)>,
+    pub(crate) suite: Suite,
+    /// When the health check of each ready node was last judged, and when each node has exited the last two times.
+    pub(crate) probed: BTreeMap<Address, Time>,
+    exits: BTreeMap<Address, [Time; 2]>,
+}
+
+/// Something that a node has logged or undergone.
+#[derive(Clone)]
+pub(crate) struct Happening {
+    pub(crate) at: Time,
+    pub(crate) host: Address,
+    pub(crate) text: String,
+    pub(crate) is_log: bool,
+}
+
+#[derive(Clone, Default)]
+pub(crate) struct Suite {
+    /// The users set this, and the node of the suite follows it.
+    pub(crate) wanted: Wanted,
+    /// The last one may still run.
+    pub(crate) passes: Vec<Pass>,
+}
+
+#[derive(Clone, Copy, Default, PartialEq, Eq)]
+pub(crate) enum Wanted {
+    #[default]
+    Stopped,
+    Running,
+    Held,
+}
+
+/// One run of the test suite.
+#[derive(Clone, Default)]
+pub(crate) struct Pass {
+    pub(crate) began: Time,
+    pub(crate) ended: Option<Time>,
+    /// `None` if it was killed.
+    pub(crate) exit: Option<Exit>,
+    /// Each test of its JUnit files, with its message if it has failed.
+    pub(crate) tests: Vec<(String, Option<String>)>,
+    pub(crate) output: Vec<String>,
+}
+
+impl StackState {
+    /// Whether all nodes are ready, have had a health check since `calm`, and have not just been exiting again and again.
+    pub(crate) fn is_steady(&self, calm: Time, now: Time) -> bool {
+        let may_loop =
+            |&[before, last]: &[Time; 2]| before > calm && now.since(last) <= last.since(before) * 2;
+        self.unsteady.is_empty()
+            && self.probed.values().all(|&at| at >= calm)
+            && !self.exits.values().any(may_loop)
+    }
+
+    /// Whether a request of users or tests may be waiting for this host.
+    pub(crate) fn serves_users(&self, host: Address, is_user: &dyn Fn(Address) -> bool) -> bool {
+        let (open, mut waiting) = (Vec::from_iter(self.wiretap.open()), vec![host]);
+        while let Some(call) =
+            open.iter().find(|it| waiting.contains(&it.callee) && !waiting.contains(&it.caller))
+        {
+            waiting.push(call.caller);
+        }
+        waiting.into_iter().any(is_user)
+    }
+
+    /// The current node reports an event.
+    pub(crate) fn note(&mut self, event: &Event, at: Time) {
+        let Some(host) = self.current.filter(|_| self.wiretap.is_recording) else { return };
+        if matches!(event, Event::Exited { .. }) {
+            self.exits.entry(host).and_modify(|it| *it = [it[1], at]).or_insert([Time::ZERO, at]);
+        }
+        match event {
+            Event::Output(line) => {
+                self.last_lines.insert(host, line.clone());
+                if self.happenings.len() < MOST_HAPPENINGS {
+                    self.happenings.push(Happening { at, host, text: line.clone(), is_log: true });
+                }
+            }
+            Event::Ready
+            | Event::Exited { .. }
+            | Event::Unhealthy(_)
+            | Event::Platform(_)
+            | Event::Down(_)
+            | Event::Dropped { .. }
+            | Event::Overdue(..)
+            | Event::Stopped => {
+                self.happenings.push(Happening { at, host, text: format!("{event:?}"), is_log: false });
+            }
+            _ => {}
+        }
+    }
+}
+
+impl Suite {
+    pub(crate) fn running(&mut self) -> Option<&mut Pass> {
+        self.passes.last_mut().filter(|pass| pass.ended.is_none())
+    }
+
+    pub(crate) fn is_busy(&self) -> bool {
+        self.wanted != Wanted::Stopped || self.passes.last().is_some_and(|pass| pass.ended.is_none())
+    }
+}
+
+impl Pass {
+    pub(crate) fn add_line(&mut self, line: &str) {
+        if self.output.len() >= 2 * LAST_LINES {
+            self.output.drain(..LAST_LINES);
+        }
+        self.output.extend(Some(line.to_owned()).filter(|it| !it.trim().is_empty()));
+    }
+
+    /// Some runners exit with 0 whatever their tests do.
+    pub(crate) fn has_passed(&self) -> bool {
+        self.exit == Some(Exit::Status(0)) && self.failed_tests().next().is_none()
+    }
+
+    pub(crate) fn failed_tests(&self) -> impl Iterator<Item = (&str, &str)> {
+        self.tests.iter().filter_map(|(name, failure)| Some((&name[..], failure.as_deref()?)))
+    }
+
+    /// The lines that say best what has failed.
+    pub(crate) fn complaints(&self) -> Vec<String> {
+        let named = Vec::from_iter(self.failed_tests().take(3).map(|(name, why)| format!("{name}: {why}")));
+        let marks = ["FAIL", "ERROR ", "not ok", "--- FAIL", "E  ", "✕", "✖", "AssertionError"];
+        let marked =
+            self.output.iter().filter(|line| marks.iter().any(|it| line.trim_start().starts_with(it)));
+        let last = |lines: Vec<&String>, most: usize| {
+            Vec::from_iter(lines[lines.len().saturating_sub(most)..].iter().map(|&it| it.clone()))
+        };
+        let mut marked = Vec::from_iter(marked);
+        // The first line of an error has its message, and a summary follows at the end.
+        marked.drain(marked.len().min(2)..marked.len().saturating_sub(2).max(marked.len().min(2)));
+        [named, last(marked, 4), last(self.output.iter().collect(), 6)]
+            .into_iter()
+            .find(|lines| !lines.is_empty())
+            .unwrap_or_default()
+    }
+}

@@ -1,0 +1,86 @@
+//! What a node of a stack tells its users before and after each step.
+
+use std::net::IpAddr;
+
+use stormglass_core::id::Address;
+use stormglass_linux::internal::dialled;
+use stormglass_linux::net::Packet;
+
+use super::ProgramNode;
+use crate::system::host::cluster_state::ClusterState;
+use crate::system::host::context::Cx;
+
+impl ProgramNode {
+    pub(super) fn begin_step(&self, cx: &mut Cx<'_>) {
+        if self.member.settings.stack.is_some() {
+            let state = ClusterState::of(cx);
+            let stack = state.stack.get_or_insert_default();
+            (stack.current, stack.wiretap.is_recording) = (Some(self.member.address), state.is_set_up);
+        }
+    }
+
+    /// The host starts. Without a machine, it has lost its power.
+    pub(super) fn note_boot(&self, cx: &mut Cx<'_>) {
+        if self.member.settings.stack.is_some() && !self.host.has_booted() {
+            let now = cx.elapsed();
+            ClusterState::stack(cx).wiretap.note_boot(self.member.address, now);
+        }
+    }
+
+    pub(super) fn note_packet(&self, packet: &Packet, cx: &mut Cx<'_>) {
+        if self.member.settings.stack.is_some() {
+            let now = cx.elapsed();
+            ClusterState::stack(cx).wiretap.received(self.member.address, packet, now);
+        }
+    }
+
+    pub(super) fn note_sync(&self, cx: &mut Cx<'_>) {
+        if self.member.settings.stack.is_some() {
+            let (now, stack) = (cx.elapsed(), ClusterState::stack(cx));
+            stack.syncs.extend(stack.wiretap.is_recording.then_some((now, self.member.address)));
+        }
+    }
+
+    /// Whether only other services of a stack, which may try again, have waited for the requests that it drops.
+    pub(super) fn serves_only_services(&self, cx: &mut Cx<'_>) -> bool {
+        let is_user = |host| self.member.group_of(host).is_none_or(|group| group.is_spared);
+        self.member.settings.stack.is_some()
+            && !ClusterState::stack(cx).serves_users(self.member.address, &is_user)
+    }
+
+    pub(super) fn end_step(&mut self, cx: &mut Cx<'_>) {
+        self.follow_orders(cx);
+        self.follow_suite(cx);
+        self.publish_state(cx);
+    }
+
+    pub(super) fn publish_state(&self, cx: &mut Cx<'_>) {
+        if self.member.settings.stack.is_none() {
+            return;
+        }
+        let (host, now): (Address, _) = (self.member.address, cx.elapsed());
+        let state = ClusterState::of(cx);
+        let dialled = self.host.machine().map(dialled).unwrap_or_default();
+        let left = dialled
+            .into_iter()
+            .find_map(|it| if let IpAddr::V4(address) = it { state.host_that_left(address) } else { None });
+        let stack = ClusterState::stack(cx);
+        stack.old_address =
+            left.and_then(|it| Some((now, host, self.member.layout.host_at(it)?))).or(stack.old_address);
+        stack.current = None;
+        stack.probed.remove(&host);
+        stack
+            .probed
+            .extend(self.last_probe().filter(|_| self.is_running() && !self.is_suite()).map(|at| (host, at)));
+        if self.is_suite() || self.awaits().is_none() {
+            stack.unsteady.remove(&host);
+        } else {
+            stack.unsteady.insert(host);
+            stack.were_unsteady.extend(stack.wiretap.is_recording.then_some(host));
+        }
+        if stack.wiretap.stranded().any(|call| call.caller == host) {
+            let flows = Vec::from_iter(self.flows(now).into_iter().map(|(_, flow)| flow.id));
+            stack.wiretap.keep_dead(host, &flows, now);
+        }
+    }
+}

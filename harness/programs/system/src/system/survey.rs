@@ -1,0 +1,157 @@
+//! The resilience survey of a stack: each fault of each service, and single faults at the requests between services.
+//!
+//! ```text
+//!  calm runs ─▶ their calls ─▶ experiments ─▶ a suspect? ─▶ the same with the suite held ─▶ the same without the fault
+//! ```
+//!
+//! `docs/decisions/stacks.md` has the reasons.
+
+mod cells;
+mod design;
+mod map;
+pub(crate) mod observed;
+mod plans;
+pub(crate) mod story;
+mod tries;
+
+use std::sync::{Arc, Mutex, OnceLock, PoisonError};
+
+use stormglass_core::time::Time;
+use stormglass_explore::Report;
+use stormglass_explore::internal::resilience::{Experiment, Resilience};
+use stormglass_explore::internal::{Conducted, HostNames, Lab, Look, Survey};
+use stormglass_subject::Simulation;
+
+use crate::system::clients::users::check;
+use design::Design;
+use observed::Observed;
+use plans::Setting;
+
+/// Looks into a run of the system.
+pub(crate) type Observe = fn(&mut dyn Simulation) -> Option<Observed>;
+
+pub(crate) struct StackSurvey {
+    observe: Observe,
+    design: OnceLock<Option<Design>>,
+    /// Whether the users fail in the end although there is no fault.
+    wears_out: OnceLock<bool>,
+}
+
+/// One run of a setting.
+struct Run {
+    setting: Setting,
+    report: Report,
+    observed: Option<Observed>,
+}
+
+impl StackSurvey {
+    pub(crate) const fn new(observe: Observe) -> StackSurvey {
+        StackSurvey { observe, design: OnceLock::new(), wears_out: OnceLock::new() }
+    }
+
+    fn design(&self, lab: &dyn Lab) -> Option<&Design> {
+        let run = |plan: &_, shared| self.observe(lab, plan, shared);
+        self.design.get_or_init(|| Design::new(lab.calm_plan()?, &run)).as_ref()
+    }
+
+    fn observe(
+        &self,
+        lab: &dyn Lab,
+        plan: &stormglass_plan::plan::OpenPlan,
+        shared: Time,
+    ) -> (Report, Option<Observed>) {
+        let (slot, observe) = (Arc::new(Mutex::new(None)), self.observe);
+        let filled = slot.clone();
+        let look: Look =
+            Arc::new(move |run| *filled.lock().unwrap_or_else(PoisonError::into_inner) = observe(run));
+        let report = lab.run(plan, shared, look);
+        (report, slot.lock().unwrap_or_else(PoisonError::into_inner).take())
+    }
+
+    fn run(&self, lab: &dyn Lab, design: &Design, setting: Setting) -> Run {
+        let (report, observed) = self.observe(lab, &setting.plan(&design.calm), setting.shared(&design.calm));
+        Run { setting, report, observed }
+    }
+
+    /// The run that counts instead of the first one of an experiment, and what the others have shown.
+    fn confirm(&self, lab: &dyn Lab, design: &Design, first: Run) -> (Run, Vec<String>) {
+        let Some(findings) = first.observed.as_ref().map(|it| &it.findings) else {
+            return (first, Vec::new());
+        };
+        let (run, setting) = (|setting| self.run(lab, design, setting), &first.setting);
+        if findings.has_old_address
+            && let Some(setting) = setting.with_same_address()
+        {
+            let (again, _) = self.confirm(lab, design, run(setting));
+            let warnings =
+                findings.warnings.iter().filter(|it| it.contains("old address")).cloned().collect();
+            return (again, warnings);
+        }
+        let is_innocent = match () {
+            () if setting.fault.is_none() => first.violates(check::RECOVERS),
+            () if first.violates(check::RECOVERS) => {
+                *self.wears_out.get_or_init(|| run(design.longest_calm()).violates(check::RECOVERS))
+            }
+            () if first.violates(check::RESULTS) => run(setting.without_fault()).violates(check::RESULTS),
+            () if first.violates(check::SUITE_RECOVERS) => {
+                findings.aborted.is_some_and(|at| run(setting.aborted_at(at)).violates(check::SUITE_RECOVERS))
+            }
+            () if findings.has_suspect && first.report.verdict.is_ok() => {
+                let held = run(setting.held());
+                let doubt = match held.violates(check::RESULTS) {
+                    true if !run(held.setting.without_fault()).violates(check::RESULTS) => {
+                        return (held, Vec::new());
+                    }
+                    true => {
+                        "it also fails without the fault if it is held for a while, so that was not judged"
+                    }
+                    false => {
+                        "it passes if it waits for the recovery, so its results were late, or wrong only meanwhile"
+                    }
+                };
+                let text =
+                    format!("when {}, the suite fails although its requests succeed; {doubt}", setting.title);
+                return (first, vec![text]);
+            }
+            () => false,
+        };
+        (if is_innocent { run(setting.only_warning()) } else { first }, Vec::new())
+    }
+}
+
+impl Run {
+    fn violates(&self, check: &str) -> bool {
+        self.observed.as_ref().is_some_and(|it| it.findings.violated.contains(&check))
+    }
+}
+
+impl Survey for StackSurvey {
+    fn begin(&self, lab: &dyn Lab) -> Option<Resilience> {
+        self.design(lab).map(|design| design.overview.clone())
+    }
+
+    fn conduct(&self, lab: &dyn Lab, index: usize) -> Option<Conducted> {
+        let design = self.design(lab)?;
+        let setting = design.settings.get(index)?.clone();
+        let first = match design.calm_runs.iter().find(|(own, ..)| *own == index) {
+            Some((_, report, observed)) => {
+                Run { setting, report: report.clone(), observed: observed.clone() }
+            }
+            None => self.run(lab, design, setting),
+        };
+        let (Run { setting, report, observed }, mut warnings) = self.confirm(lab, design, first);
+        let verdict = HostNames::of(&report).verdict(&report.verdict);
+        let (mut measured, mut tests, mut story) = Default::default();
+        if let Some(observed) = observed {
+            story = story::of_experiment(&observed, &setting.title, &verdict);
+            (measured, tests) = (observed.findings.measured, observed.findings.tests);
+            if let Some((measured, fault)) = Option::zip(measured.as_mut(), setting.fault.as_ref()) {
+                measured.unavailable = observed.visits.unavailable(&(fault.at..fault.until));
+            }
+            warnings.extend(observed.findings.warnings);
+        }
+        let (seed, kind, title) = (report.seed, setting.kind.clone(), setting.title.clone());
+        let experiment = Experiment { seed, kind, title, verdict, measured, tests, warnings, story };
+        Some(Conducted { plan: setting.plan(&design.calm), report, experiment })
+    }
+}

@@ -1,0 +1,54 @@
+//! What a finished run of a stack has recorded.
+
+use stormglass_core::id::Address;
+use stormglass_core::time::Time;
+use stormglass_kernel::internal::Director;
+
+use crate::system::clients::AnyClient;
+use crate::system::clients::users::{Findings, Visits};
+use crate::system::host::cluster_state::ClusterState;
+use crate::system::host::context::HostSystem;
+use crate::system::host::member::Member;
+use crate::system::host::stack_state::StackState;
+use crate::system::nodes::ProgramNode;
+
+#[derive(Clone)]
+pub(crate) struct Observed {
+    /// The host of the users.
+    pub(super) member: Member,
+    pub(super) state: StackState,
+    pub(super) findings: Findings,
+    pub(super) visits: Visits,
+    /// The groups that keep running, and that faults may hit.
+    pub(super) services: Vec<usize>,
+    /// When the first fault began.
+    pub(super) fault: Option<Time>,
+    /// The nodes that it has hit.
+    pub(super) victims: Vec<Address>,
+}
+
+impl Observed {
+    /// `None` if the run is not one of a stack.
+    pub(crate) fn of<S: HostSystem<Node = ProgramNode, Client = AnyClient>>(
+        world: &mut Director<'_, S>,
+        (fault, victims): (Option<Time>, Vec<usize>),
+    ) -> Option<Observed> {
+        let state = world.commons().state::<ClusterState>().stack.as_deref()?.clone();
+        // Minimizing can remove the host of the users.
+        world.plan().cluster.clients().last()?;
+        let (member, users) = world.client().users()?;
+        let (member, findings, visits) = (member.clone(), users.findings.clone(), users.visits.clone());
+        let is_service = |&group: &usize| {
+            let node = member.layout.nodes_of(group)[0];
+            let is_running = world.node(node).is_some_and(ProgramNode::is_running);
+            is_running && !member.settings.groups[group].is_spared
+        };
+        let services = (0..member.settings.groups.len()).filter(is_service).collect();
+        let victims = victims
+            .into_iter()
+            .filter_map(|host| member.layout.cluster.nodes().get(host))
+            .map(|&it| it.into())
+            .collect();
+        Some(Observed { member, state, findings, visits, services, fault, victims })
+    }
+}

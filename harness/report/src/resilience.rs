@@ -1,0 +1,326 @@
+//! The resilience report of a stack: for the terminal, as JSON, as Markdown and as a page. This file has what all of them say.
+
+#[cfg(feature = "html")]
+mod html;
+mod json;
+#[cfg(feature = "html")]
+mod map;
+mod markdown;
+mod text;
+
+use stormglass_core::time::Duration;
+pub use stormglass_explore::internal::resilience::Resilience;
+use stormglass_explore::internal::resilience::{
+    Experiment, ExperimentKind, Measured, ServiceFault, TestResult,
+};
+
+#[cfg(feature = "html")]
+pub use html::html;
+pub use markdown::{fenced, inline};
+pub use text::side_by_side;
+
+const TEST_HEADINGS: [&str; 5] = ["test", "passed", "honest error", "suspect", "FAILED"];
+
+/// The survey of one stack.
+#[derive(Clone)]
+pub struct Surveyed<'r> {
+    pub name: &'r str,
+    pub resilience: &'r Resilience,
+    /// The command that replays a run, without `--seed`.
+    pub replay: String,
+}
+
+/// A service with its cells.
+struct Row<'r> {
+    service: &'r str,
+    containers: usize,
+    cells: Vec<Cell<'r>>,
+}
+
+/// One fault of one service.
+#[derive(Clone, Copy)]
+struct Cell<'r> {
+    fault: ServiceFault,
+    experiment: &'r Experiment,
+}
+
+impl<'r> Surveyed<'r> {
+    /// The services that have cells. Single points of failure are first, and among them those that take most away.
+    fn rows(&self) -> Vec<Row<'r>> {
+        let row = |(service, containers): &'r (String, usize)| {
+            let cell = |experiment: &'r Experiment| match &experiment.kind {
+                ExperimentKind::Cell(own, fault) if own == service => {
+                    Some(Cell { fault: *fault, experiment })
+                }
+                _ => None,
+            };
+            Row {
+                service,
+                containers: *containers,
+                cells: self.resilience.experiments.iter().filter_map(cell).collect(),
+            }
+        };
+        let mut rows =
+            Vec::from_iter(self.resilience.services.iter().map(row).filter(|it| !it.cells.is_empty()));
+        rows.sort_by_key(|row| std::cmp::Reverse((row.unavailable().len(), row.lost() > 0)));
+        rows
+    }
+
+    /// A sentence for each single point of failure.
+    fn single_points(&self) -> Vec<String> {
+        self.rows().iter().filter_map(Row::as_single_point).collect()
+    }
+
+    /// What may be intended, or could not be judged, each with the first experiment that has shown it.
+    fn warnings(&self) -> Vec<(String, &'r Experiment)> {
+        let mut all: Vec<(String, &Experiment)> = Vec::new();
+        for row in self.rows() {
+            all.extend(row.warnings());
+        }
+        for experiment in &self.resilience.experiments {
+            for warning in &experiment.warnings {
+                if all.iter().all(|(known, _)| known != warning) {
+                    all.push((warning.clone(), experiment));
+                }
+            }
+        }
+        all
+    }
+
+    /// For each test, in how many runs it has had each result.
+    fn tests(&self) -> Vec<(&'r str, [usize; 4])> {
+        let mut all: Vec<(&str, [usize; 4])> = Vec::new();
+        for (name, result) in self.resilience.experiments.iter().flat_map(|it| &it.tests) {
+            let index = all.iter().position(|(own, _)| own == name).unwrap_or_else(|| {
+                all.push((name, [0; 4]));
+                all.len() - 1
+            });
+            all[index].1[*result as usize] += 1;
+        }
+        all.sort_by_key(|(_, counts)| counts[TestResult::Failed as usize] == 0);
+        all
+    }
+
+    fn test_rows(&self) -> Vec<Vec<String>> {
+        let row = |(name, counts): (&str, [usize; 4])| {
+            [name.to_owned()].into_iter().chain(counts.map(|it| it.to_string())).collect()
+        };
+        self.tests().into_iter().map(row).collect()
+    }
+
+    /// For each test, the first experiment in which it has failed.
+    #[must_use]
+    pub fn test_results(&self) -> Vec<(&'r str, Option<&'r Experiment>)> {
+        let fails = |it: &Experiment, name: &str| {
+            it.tests.iter().any(|(own, result)| own == name && *result == TestResult::Failed)
+        };
+        self.tests()
+            .into_iter()
+            .map(|(name, _)| (name, self.resilience.experiments.iter().find(|it| fails(it, name))))
+            .collect()
+    }
+
+    /// How the cells were measured, and how many other experiments there were.
+    fn method(&self) -> String {
+        let Resilience { outage, interval, planned, left_out, experiments, .. } = self.resilience;
+        let tries = experiments.iter().filter(|it| it.kind == ExperimentKind::Try).count();
+        let cells = (!self.rows().is_empty()).then(|| {
+            format!("Each fault of a service lasts {outage}, and users send a request every {interval}.")
+        });
+        let tries = (tries > 0).then(|| format!("Single faults at requests and tests: {tries}."));
+        let more = (*left_out > 0).then(|| format!("The limit `tries` has left out {left_out}."));
+        let missing = (experiments.len() < *planned)
+            .then(|| format!("INTERRUPTED: {} experiments did not run.", planned - experiments.len()));
+        Vec::from_iter([cells, tries, more, missing].into_iter().flatten()).join(" ")
+    }
+
+    pub(crate) fn replay_of(&self, experiment: &Experiment) -> String {
+        crate::command_line::extended(&self.replay, &format!(" --seed {}", experiment.seed))
+    }
+
+    /// One line about a service, if the last experiment was its last cell.
+    #[must_use]
+    pub fn news(&self) -> Option<String> {
+        let ExperimentKind::Cell(service, fault) = &self.resilience.experiments.last()?.kind else {
+            return None;
+        };
+        let row = self
+            .rows()
+            .into_iter()
+            .find(|row| row.service == service)
+            .filter(|_| Some(fault) == ServiceFault::ALL.last())?;
+        let failed = row.measured().map(|it| it.failed).max().unwrap_or_default();
+        let mut text = row.as_single_point().unwrap_or_else(|| match failed {
+            0 => format!("`{service}`: no request fails"),
+            _ => format!("`{service}`: up to {} fail", requests(failed)),
+        });
+        text.extend((row.lost() > 0).then(|| format!("; it loses up to {} writes", row.lost())));
+        Some(text)
+    }
+}
+
+impl<'r> Row<'r> {
+    fn measured(&self) -> impl Iterator<Item = &'r Measured> {
+        self.cells.iter().filter_map(Cell::measured)
+    }
+
+    /// The requests that do not work while it is away.
+    fn unavailable(&self) -> Vec<&'r str> {
+        let away = self.cells.iter().filter(|cell| cell.fault.takes_away()).filter_map(Cell::measured);
+        let mut all = Vec::from_iter(away.flat_map(|it| &it.unavailable).map(String::as_str));
+        all.sort_unstable();
+        all.dedup();
+        all
+    }
+
+    fn lost(&self) -> usize {
+        self.measured().map(Measured::lost).max().unwrap_or_default()
+    }
+
+    fn as_single_point(&self) -> Option<String> {
+        let (all, service) = (self.unavailable(), self.service);
+        let subject = if self.containers > 1 {
+            format!("one container of `{service}`")
+        } else {
+            format!("`{service}`")
+        };
+        let quoted = |name: &&str| if name.contains('`') { (*name).to_owned() } else { format!("`{name}`") };
+        let more = if all.len() > 4 { format!(" and {} more", all.len() - 4) } else { String::new() };
+        let names = Vec::from_iter(all.iter().take(4).map(quoted)).join(", ");
+        (!all.is_empty()).then(|| format!("{subject} is needed for {names}{more}"))
+    }
+
+    fn warnings(&self) -> Vec<(String, &'r Experiment)> {
+        let (service, mut all) = (self.service, Vec::new());
+        let losing =
+            Vec::from_iter(self.cells.iter().filter(|cell| cell.measured().is_some_and(|it| it.lost() > 0)));
+        if let Some(first) = losing.first() {
+            let faults = Vec::from_iter(losing.iter().map(|cell| cell.fault.words())).join(", ");
+            let faults = faults
+                .rsplit_once(", ")
+                .map_or_else(|| faults.clone(), |(first, last)| format!("{first} or {last}"));
+            all.push((
+                format!("acknowledged writes are lost when `{service}` is {faults}"),
+                first.experiment,
+            ));
+        }
+        let deployment =
+            self.cells.iter().find(|cell| cell.fault == ServiceFault::Replaced && self.containers > 1);
+        if let Some((cell, failed @ 1..)) = deployment.and_then(|cell| Some((cell, cell.measured()?.failed)))
+        {
+            all.push((
+                format!("a rolling deployment of `{service}` drops {}", requests(failed)),
+                cell.experiment,
+            ));
+        }
+        let green = self.cells.iter().find_map(|cell| {
+            let measured =
+                cell.measured().filter(|it| !it.unavailable.is_empty() && cell.fault.takes_away())?;
+            Some((cell, measured.green.iter().find(|it| *it != service)?))
+        });
+        if let Some((cell, other)) = green {
+            all.push((format!("the health check of `{other}` passes while it answers with errors, because `{service}` is away"), cell.experiment));
+        }
+        all
+    }
+}
+
+impl<'r> Cell<'r> {
+    const fn measured(&self) -> Option<&'r Measured> {
+        self.experiment.measured.as_ref()
+    }
+
+    /// What users saw, the downtime, the time of the recovery, and what was lost.
+    fn texts(&self) -> [String; 4] {
+        let Some(measured) = self.measured() else {
+            return [
+                format!("NOT MEASURED: {}", self.experiment.verdict.check()),
+                String::new(),
+                String::new(),
+                String::new(),
+            ];
+        };
+        let time = |span: Duration| if measured.failed == 0 { "-".to_owned() } else { seconds(span) };
+        let (downtime, recovery) = match measured.recovery {
+            Some(recovery) => (time(measured.downtime), time(recovery)),
+            None => ("ENDLESS".to_owned(), "NEVER".to_owned()),
+        };
+        let service = if let ExperimentKind::Cell(service, _) = &self.experiment.kind {
+            Some(&service[..])
+        } else {
+            None
+        };
+        [seen(measured), downtime, recovery, lost(measured, service)]
+    }
+
+    /// The check that it violates, or that is undecided.
+    fn flag(&self) -> String {
+        let verdict = &self.experiment.verdict;
+        match verdict.violation() {
+            Some(violation) => format!("VIOLATED {}", violation.check),
+            None if verdict.is_ok() => String::new(),
+            None => format!("UNDECIDED {}", verdict.check()),
+        }
+    }
+
+    /// All its figures in a few words.
+    fn summary(&self) -> String {
+        let ([seen, downtime, ..], measured) = (self.texts(), self.measured());
+        let failed =
+            measured.filter(|it| it.failed > 0).map(|it| format!("{} failed, down {downtime}", it.failed));
+        let lost = measured.map(Measured::lost).filter(|&it| it > 0).map(|it| format!("{it} writes lost"));
+        let parts = [failed.or(Some(seen)), lost, Some(self.flag()).filter(|it| !it.is_empty())];
+        Vec::from_iter(parts.into_iter().flatten()).join(", ")
+    }
+}
+
+fn seen(measured: &Measured) -> String {
+    let mut errors: Vec<&str> = Vec::new();
+    for (_, error, _) in &measured.errors {
+        let short = error.split(": ").next().unwrap_or(error).trim_start_matches("connection ");
+        errors.extend((!errors.contains(&short)).then_some(short));
+    }
+    errors.truncate(2);
+    match measured {
+        Measured { requests: 0, .. } => "no requests".to_owned(),
+        Measured { failed: 1.., .. } => {
+            format!("{} of {} fail: {}", measured.failed, measured.requests, errors.join(", "))
+        }
+        _ if measured.slowest >= Duration::from_millis(500) => {
+            format!("no errors, slowest {}", seconds(measured.slowest))
+        }
+        _ => "no errors".to_owned(),
+    }
+}
+
+fn lost(measured: &Measured, service: Option<&str>) -> String {
+    let text = |loss: &stormglass_explore::internal::resilience::Loss| match loss.lost {
+        Some(0) => None,
+        Some(lost) => Some(format!("{lost} of {} ({})", loss.written, loss.place)),
+        None => Some(format!("unreadable ({})", loss.place)),
+    };
+    match Vec::from_iter(measured.losses.iter().filter_map(text)) {
+        all if all.is_empty() && !measured.has_writes_for(service) => "not measured".to_owned(),
+        all if all.is_empty() => "nothing".to_owned(),
+        all => all.join(", "),
+    }
+}
+
+fn requests(count: usize) -> String {
+    format!("{count} request{}", if count == 1 { "" } else { "s" })
+}
+
+fn seconds(span: Duration) -> String {
+    format!("{:.1} s", span.as_millis() as f64 / 1_000.0)
+}
+
+/// The lines of a story, with the seconds since its fault.
+fn story(experiment: &Experiment) -> Vec<(String, &str)> {
+    let fault = experiment
+        .story
+        .iter()
+        .find(|(_, text)| text.starts_with("fault: "))
+        .map_or(0, |(at, _)| at.as_nanos());
+    let time = |at: u64| format!("{:+.3} s", (at as f64 - fault as f64) / 1e9);
+    experiment.story.iter().map(|(at, text)| (time(at.as_nanos()), &text[..])).collect()
+}

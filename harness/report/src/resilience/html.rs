@@ -1,0 +1,119 @@
+//! The resilience report as one HTML file, which needs neither scripts nor a network. With several stacks, it begins with their comparison.
+
+use askama::Template;
+use stormglass_explore::internal::resilience::{Experiment, ServiceFault};
+
+use super::map::Map;
+use super::text::compared;
+use super::{Cell, Surveyed, TEST_HEADINGS, story};
+
+#[derive(Template)]
+#[template(path = "resilience.html")]
+struct Page<'p, 'r> {
+    title: &'p str,
+    result: &'p str,
+    stacks: &'p [Surveyed<'r>],
+    compared: Vec<(&'r str, ServiceFault, Vec<Option<Cell<'r>>>)>,
+    faults: [ServiceFault; 5],
+    test_headings: [&'static str; 5],
+    style: String,
+}
+
+/// `result` is a sentence about all runs, which include the storms.
+#[must_use]
+pub fn html(title: &str, result: &str, stacks: &[Surveyed<'_>]) -> String {
+    let style = [crate::page::STYLE, include_str!("../../templates/resilience.css")].concat();
+    let compared = if stacks.len() > 1 { compared(stacks) } else { Vec::new() };
+    let page = Page {
+        title,
+        result,
+        stacks,
+        compared,
+        faults: ServiceFault::ALL,
+        test_headings: TEST_HEADINGS,
+        style,
+    };
+    page.render().expect("writing to a string cannot fail")
+}
+
+impl<'r> Surveyed<'r> {
+    fn map(&self) -> Map<'r> {
+        Map::of(self)
+    }
+
+    /// The first experiment with each result that is no pass.
+    fn failures(&self) -> Vec<&'r Experiment> {
+        let mut all: Vec<&Experiment> = Vec::new();
+        for experiment in self.resilience.experiments.iter().filter(|it| !it.verdict.is_ok()) {
+            all.extend(all.iter().all(|it| summary(it) != summary(experiment)).then_some(experiment));
+        }
+        all
+    }
+
+    /// The experiments to which the page has links.
+    fn told(&self) -> Vec<&'r Experiment> {
+        let cells = self.rows().into_iter().flat_map(|row| row.cells).map(|cell| cell.experiment);
+        let mut all: Vec<&Experiment> = Vec::new();
+        for experiment in
+            self.failures().into_iter().chain(cells).chain(self.warnings().into_iter().map(|it| it.1))
+        {
+            all.extend(all.iter().all(|it| it.seed != experiment.seed).then_some(experiment));
+        }
+        all
+    }
+}
+
+impl Cell<'_> {
+    fn class(&self) -> &'static str {
+        match self.measured() {
+            _ if self.experiment.verdict.violation().is_some() => "violated",
+            Some(it)
+                if it.recovery.is_some()
+                    && self.experiment.verdict.is_ok()
+                    && it.losses.iter().all(|it| it.lost == Some(0)) =>
+            {
+                if it.failed > 0 {
+                    "errors"
+                } else {
+                    "quiet"
+                }
+            }
+            _ => "loses",
+        }
+    }
+
+    /// Its lines in the table.
+    fn lines(&self) -> Vec<String> {
+        let ([seen, downtime, recovery, lost], measured) = (self.texts(), self.measured());
+        let times = measured
+            .filter(|it| it.failed > 0 || it.recovery.is_none())
+            .map(|_| format!("down {downtime}, recovery {recovery}"));
+        let lost = measured
+            .filter(|it| it.losses.iter().any(|it| it.lost != Some(0)))
+            .map(|_| format!("lost: {lost}"));
+        [Some(self.flag()).filter(|it| !it.is_empty()), Some(seen), times, lost]
+            .into_iter()
+            .flatten()
+            .collect()
+    }
+}
+
+impl Page<'_, '_> {
+    /// The parts of a sentence, each with whether it was between backticks.
+    fn parts(text: &str) -> Vec<(bool, &str)> {
+        text.split('`').enumerate().map(|(index, part)| (index % 2 == 1, part)).collect()
+    }
+
+    fn story(experiment: &Experiment) -> Vec<(String, &str)> {
+        story(experiment)
+    }
+
+    fn summary(experiment: &Experiment) -> String {
+        summary(experiment)
+    }
+}
+
+fn summary(experiment: &Experiment) -> String {
+    let verdict = &experiment.verdict;
+    verdict.violation().map_or_else(|| verdict.to_string(), |it| format!("{}: {}", it.check, it.summary))
+}

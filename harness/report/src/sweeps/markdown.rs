@@ -1,0 +1,20 @@
+//! Markdown for a pull request: the results, the resilience report of each stack, and the failures.
+
+use super::ScenarioResult;
+use crate::resilience::{Surveyed, fenced, inline};
+use crate::table;
+
+/// `surveys` has an entry for each of the first results.
+#[must_use]
+pub fn markdown(results: &[ScenarioResult<'_>], surveys: &[Option<Surveyed<'_>>]) -> String {
+    let mut text = String::new();
+    for (index, result) in results.iter().enumerate() {
+        let (name, outcome) =
+            (format!("`{}`", result.scenario.name), table::result(result.scenario, result.tally));
+        text.extend(["## ", &inline(&name), ": ", &inline(&outcome), "\n\n"]);
+        text.extend(result.omissions().iter().map(|(_, why)| format!("{}\n\n", inline(why))));
+        text.extend(result.failures.iter().map(|failure| fenced(&failure.page) + "\n"));
+        text.extend(surveys.get(index).into_iter().flatten().map(Surveyed::markdown));
+    }
+    text
+}
