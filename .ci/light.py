@@ -1,4 +1,4 @@
-"""Follows the README and the first guide with the light crate of the last commit, in a crate outside the checkout."""
+"""Follows the first guide with the light crate of the last commit, in a crate outside the checkout."""
 
 import argparse
 import os
@@ -89,12 +89,12 @@ def main() -> None:
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("--newest", action="store_true", help="take the newest dependencies, and build turmoil's ping too")
     newest = parser.parse_args().newest
-    readme = (ROOT / "README.md").read_text("utf-8")
+    guide = (ROOT / "docs/guides/first-test.md").read_text("utf-8")
     commit = run("git rev-parse HEAD", ROOT).strip()
-    add = find(r"^\$ (cargo add [^\n]+)", readme).replace("URL", f"{ROOT.as_uri()} --rev {commit}")
+    add = find(r"^\$ (cargo add [^\n]+)", guide).replace("URL", f"{ROOT.as_uri()} --rev {commit}")
     os.environ.pop("CARGO_TARGET_DIR", None)
     with tempfile.TemporaryDirectory() as folder:
-        crates, seconds = build(Path(folder, "shop"), add, find(r"^```rust\n(.*?)^```", readme), newest)
+        crates, seconds = build(Path(folder, "shop"), add, find(r"^```rust,test_harness\n(.*?)^```", guide), newest)
         if crates > MOST_CRATES:
             sys.exit(f"the first test may need at most {MOST_CRATES} crates")
         if newest:

@@ -97,11 +97,11 @@ fn the_lines_that_add_a_fault_are_in_the_code() {
 
 /// The guide's copy is compiled and run.
 #[test]
-fn the_readme_shows_the_first_test_of_the_guide() {
-    let [readme, guide] = ["README.md", "docs/guides/first-test.md"]
-        .map(|page| fs::read_to_string(project().join(page)).unwrap());
+fn the_readme_shows_a_test_of_the_guide() {
+    let [readme, guide] =
+        ["README.md", "docs/guides/tokio.md"].map(|page| fs::read_to_string(project().join(page)).unwrap());
     let test = readme.split("```rust\n").nth(1).unwrap().split("```").next().unwrap();
-    assert!(guide.contains(test) && test.lines().count() <= 15, "{test}");
+    assert!(guide.contains(test) && test.lines().count() <= 25, "{test}");
 }
 
 /// Executes one line of a guide, and returns its output.
