@@ -71,6 +71,20 @@ impl<'r> Surveyed<'r> {
         self.rows().iter().filter_map(Row::as_single_point).collect()
     }
 
+    /// The same, or a line that says that the cells have shown none.
+    fn single_points_or_none(&self) -> Vec<String> {
+        match self.single_points() {
+            all if all.is_empty() && !self.rows().is_empty() => {
+                vec!["none, for the requests that were sent".to_owned()]
+            }
+            all => all,
+        }
+    }
+
+    fn warnings_with_seeds(&self) -> Vec<String> {
+        self.warnings().into_iter().map(|(text, it)| format!("{text} (seed {})", it.seed)).collect()
+    }
+
     /// What may be intended, or could not be judged, each with the first experiment that has shown it.
     fn warnings(&self) -> Vec<(String, &'r Experiment)> {
         let mut all: Vec<(String, &Experiment)> = Vec::new();

@@ -51,7 +51,7 @@ impl<'r> Surveyed<'r> {
     }
 
     /// The experiments to which the page has links.
-    fn told(&self) -> Vec<&'r Experiment> {
+    fn linked(&self) -> Vec<&'r Experiment> {
         let cells = self.rows().into_iter().flat_map(|row| row.cells).map(|cell| cell.experiment);
         let mut all: Vec<&Experiment> = Vec::new();
         for experiment in

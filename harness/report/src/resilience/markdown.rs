@@ -13,14 +13,7 @@ impl Surveyed<'_> {
     pub fn markdown(&self) -> String {
         let list = |lines: &[String]| String::from_iter(lines.iter().map(|it| format!("- {}\n", inline(it))));
         let (rows, resilience) = (self.rows(), self.resilience);
-        let mut single_points = self.single_points();
-        single_points.extend(
-            (single_points.is_empty() && !rows.is_empty())
-                .then(|| "none, for the requests that were sent".to_owned()),
-        );
-        let warnings = Vec::from_iter(
-            self.warnings().into_iter().map(|(text, it)| format!("{text} (seed {})", it.seed)),
-        );
+        let (single_points, warnings) = (self.single_points_or_none(), self.warnings_with_seeds());
         let matrix = rows.iter().map(|row| {
             let cell =
                 |fault| row.cells.iter().find(|it| it.fault == fault).map_or_else(String::new, cell_text);

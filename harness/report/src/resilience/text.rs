@@ -15,14 +15,7 @@ impl Surveyed<'_> {
     pub fn text(&self) -> String {
         let list = |lines: &[String]| Vec::from_iter(lines.iter().map(|it| format!(" {it}"))).join("\n");
         let (rows, resilience) = (self.rows(), self.resilience);
-        let mut single_points = self.single_points();
-        single_points.extend(
-            (single_points.is_empty() && !rows.is_empty())
-                .then(|| "none, for the requests that were sent".to_owned()),
-        );
-        let warnings = Vec::from_iter(
-            self.warnings().into_iter().map(|(text, it)| format!("{text} (seed {})", it.seed)),
-        );
+        let (single_points, warnings) = (self.single_points_or_none(), self.warnings_with_seeds());
         let story = format!(
             "\n Each seed has a story: {}",
             crate::command_line::extended(&self.replay, " --seed SEED")

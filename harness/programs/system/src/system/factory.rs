@@ -7,6 +7,7 @@ mod inputs;
 pub(crate) mod programs;
 pub(crate) mod rewinding;
 mod rehearsal;
+mod additions;
 mod set_up;
 pub(crate) mod subject;
 mod vocabulary;

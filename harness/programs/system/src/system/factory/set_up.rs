@@ -27,6 +27,7 @@ use stormglass_plan::workload::Workload;
 use stormglass_subject::internal::boot_progress;
 use toml::{Table, Value};
 
+use super::additions::{add_users, set, turn_off_recovers};
 use super::commands::find;
 use super::inputs;
 use super::programs::Programs;
@@ -35,8 +36,8 @@ use crate::system::checks::monitors;
 use crate::system::host::cluster_state::ClusterState;
 use crate::system::nodes::ProgramNode;
 use crate::system::settings::group::Group;
+use crate::system::workloads::commands;
 use crate::system::workloads::kind::{WORKLOAD, WorkloadKind};
-use crate::system::workloads::{commands, stack};
 
 const SECOND: Duration = Duration::from_secs(1);
 /// The boot ends when nothing new has happened for this long after the set-up. A job can sleep before it does its work.
@@ -149,12 +150,6 @@ fn time_to_stop(programs: &Programs, scenario: &OpenScenario) -> Duration {
     groups.iter().map(grace).max().unwrap_or_default() + following.unwrap_or_default()
 }
 
-fn set(params: &mut Table, key: &str, value: Value) {
-    if let Value::Table(table) = params.entry("set-up").or_insert(Table::new().into()) {
-        table.insert(key.to_owned(), value);
-    }
-}
-
 /// Makes the test commands the workload, if there are any and it has no other. Returns whether they are.
 fn add_commands(programs: &Programs, scenario: &mut OpenScenario) -> Result<bool, Problem> {
     if programs.settings.test.is_some() {
@@ -207,63 +202,6 @@ fn add_commands(programs: &Programs, scenario: &mut OpenScenario) -> Result<bool
     }
     turn_off_recovers(scenario);
     Ok(true)
-}
-
-/// A test command or the check of a stack may take as long as it likes.
-fn turn_off_recovers(scenario: &mut OpenScenario) {
-    let checks = scenario.checks.get_or_insert_default();
-    if checks.iter().all(|name| name.starts_with('-') && name != "-recovers") {
-        checks.push("-recovers".to_owned());
-    }
-}
-
-/// Gives a stack what its rehearsal has found. Its users or its suite are the workload of its storms, unless it has test commands.
-fn add_users(
-    programs: &Programs,
-    rehearsed: Option<Rehearsed>,
-    has_commands: bool,
-    scenario: &mut OpenScenario,
-) -> Result<(), Problem> {
-    let written = &programs.settings.stack.as_ref().expect("it is a stack").written;
-    if has_commands && written.test.is_some() {
-        return Err(Problem::new(
-            "params.stack.test",
-            "the stack has test commands, which would run beside this suite",
-        )
-        .help("use one of them at a time"));
-    }
-    // If the first start has a violation, the runs report that.
-    let has_started = rehearsed.is_some();
-    let rehearsed = rehearsed.unwrap_or_default();
-    if !rehearsed.has_users() && has_started && !written.objectives.is_empty() {
-        return Err(Problem::new(
-            "params.stack.objectives",
-            "nothing can be measured, because no request works and no database is known",
-        ));
-    }
-    if !rehearsed.has_users() && rehearsed.suite.is_none() && !has_commands {
-        scenario.params.remove("stack");
-        if !rehearsed.gaps.is_empty() || !rehearsed.guesses.is_empty() {
-            let gaps = [rehearsed.gaps, rehearsed.guesses].concat();
-            set(
-                &mut scenario.params,
-                "stack",
-                Value::try_from(Rehearsed { gaps, ..Rehearsed::default() }).expect("it is a table"),
-            );
-        }
-        return Ok(());
-    }
-    let has_own_network = scenario.network.is_some() || scenario.disk.sync.is_some();
-    set(&mut scenario.params, "has-own-network", has_own_network.into());
-    set(&mut scenario.params, "stack", Value::try_from(&rehearsed).expect("it is a table"));
-    if !has_commands {
-        let steps = Value::try_from(stack::of_storms(&rehearsed)).expect("they are tables");
-        scenario.workload = Some(Workload::Custom(Table::from_iter([(stack::STEPS.to_owned(), steps)])));
-        scenario.params.insert(WORKLOAD.to_owned(), "stack".into());
-        scenario.phases.finish = scenario.phases.finish.max(stack::LONGEST_JUDGING);
-        turn_off_recovers(scenario);
-    }
-    Ok(())
 }
 
 /// The plan of seed 0 without faults, whose warm-up is very long.

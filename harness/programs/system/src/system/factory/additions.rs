@@ -1,0 +1,74 @@
+//! Adds the results of the first start to a scenario.
+
+use stormglass_files::programs::rehearsed::Rehearsed;
+use stormglass_plan::problem::Problem;
+use stormglass_plan::scenario::OpenScenario;
+use stormglass_plan::workload::Workload;
+use toml::{Table, Value};
+
+use super::programs::Programs;
+use crate::system::workloads::kind::WORKLOAD;
+use crate::system::workloads::stack;
+
+/// Gives a stack what its rehearsal has found. Its users or its suite are the workload of its storms, unless it has test commands.
+pub(super) fn add_users(
+    programs: &Programs,
+    rehearsed: Option<Rehearsed>,
+    has_commands: bool,
+    scenario: &mut OpenScenario,
+) -> Result<(), Problem> {
+    let written = &programs.settings.stack.as_ref().expect("it is a stack").written;
+    if has_commands && written.test.is_some() {
+        return Err(Problem::new(
+            "params.stack.test",
+            "the stack has test commands, which would run beside this suite",
+        )
+        .help("use one of them at a time"));
+    }
+    // If the first start has a violation, the runs report that.
+    let has_started = rehearsed.is_some();
+    let rehearsed = rehearsed.unwrap_or_default();
+    if !rehearsed.has_users() && has_started && !written.objectives.is_empty() {
+        return Err(Problem::new(
+            "params.stack.objectives",
+            "nothing can be measured, because no request works and no database is known",
+        ));
+    }
+    if !rehearsed.has_users() && rehearsed.suite.is_none() && !has_commands {
+        scenario.params.remove("stack");
+        if !rehearsed.gaps.is_empty() || !rehearsed.guesses.is_empty() {
+            let gaps = [rehearsed.gaps, rehearsed.guesses].concat();
+            set(
+                &mut scenario.params,
+                "stack",
+                Value::try_from(Rehearsed { gaps, ..Rehearsed::default() }).expect("it is a table"),
+            );
+        }
+        return Ok(());
+    }
+    let has_own_network = scenario.network.is_some() || scenario.disk.sync.is_some();
+    set(&mut scenario.params, "has-own-network", has_own_network.into());
+    set(&mut scenario.params, "stack", Value::try_from(&rehearsed).expect("it is a table"));
+    if !has_commands {
+        let steps = Value::try_from(stack::of_storms(&rehearsed)).expect("they are tables");
+        scenario.workload = Some(Workload::Custom(Table::from_iter([(stack::STEPS.to_owned(), steps)])));
+        scenario.params.insert(WORKLOAD.to_owned(), "stack".into());
+        scenario.phases.finish = scenario.phases.finish.max(stack::LONGEST_JUDGING);
+        turn_off_recovers(scenario);
+    }
+    Ok(())
+}
+
+/// A test command or the check of a stack may take as long as it likes.
+pub(super) fn turn_off_recovers(scenario: &mut OpenScenario) {
+    let checks = scenario.checks.get_or_insert_default();
+    if checks.iter().all(|name| name.starts_with('-') && name != "-recovers") {
+        checks.push("-recovers".to_owned());
+    }
+}
+
+pub(super) fn set(params: &mut Table, key: &str, value: Value) {
+    if let Value::Table(table) = params.entry("set-up").or_insert(Table::new().into()) {
+        table.insert(key.to_owned(), value);
+    }
+}
