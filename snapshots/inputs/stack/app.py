@@ -48,7 +48,7 @@ def front(method, path, key):
     if BUG == "swallows" and method == "POST":
         return 201, {"id": key}
     failures.append(path)
-    return (200, {"error": "later"}) if BUG == "polite" else (503, {})
+    return {"polite": (200, {"error": "later"}), "busy": (429, {})}.get(BUG, (503, {}))
 
 
 class Handler(BaseHTTPRequestHandler):

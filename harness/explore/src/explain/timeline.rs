@@ -110,7 +110,7 @@ pub(crate) fn faults(plan: &OpenPlan, injected: &[InjectedFault], names: &HostNa
     injected.iter().flat_map(of_fault).map(line).collect()
 }
 
-/// The story that a system has told takes the place of all lines but those of faults and of the violation.
+/// A system's own story takes the place of all lines but those of faults and of the violation.
 pub(crate) fn with_story(mut lines: Vec<Line>, story: Vec<(Time, String)>) -> Vec<Line> {
     if !story.is_empty() {
         lines.retain(|line| line.conflicting || line.text.starts_with("fault "));

@@ -1,4 +1,4 @@
-//! The resilience report for a pull request. What users or programs have written is always inside code, where it has no meaning.
+//! The resilience report for a pull request. Text from users or programs is escaped, or stands inside code.
 
 use stormglass_explore::internal::resilience::{ServiceFault, USERS};
 
@@ -102,7 +102,7 @@ pub fn fenced(text: &str) -> String {
     format!("{fence}text\n{}\n{fence}\n", text.trim_matches('\n'))
 }
 
-/// A sentence on one line. Only its pairs of backticks keep a meaning, and it makes no link and mentions nobody.
+/// A sentence on one line. Only its pairs of backticks keep a meaning, and it creates no links or mentions.
 #[must_use]
 pub fn inline(text: &str) -> String {
     let parts = Vec::from_iter(text.split('`'));

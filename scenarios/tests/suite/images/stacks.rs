@@ -84,6 +84,8 @@ fn the_figures_follow_from_the_faults_whatever_the_number_of_jobs() {
         polite["failed-requests"] == honest["failed-requests"]
             && polite["errors"][0]["error"] == "200 with an error"
     );
+    let busy = report(&folder, "BUG=busy", "--set stack.tries=0", 0);
+    assert_eq!(cell(&busy, "store", "killed")["measured"]["failed-requests"], honest["failed-requests"]);
     assert_eq!(report(&folder, "", "--jobs 3", 0), correct);
     let story =
         run(&folder, &format!("replay compose.yaml --seed {}", cell(&correct, "store", "killed")["seed"]), 0);
@@ -200,6 +202,21 @@ fn markers_show_what_a_database_loses_or_why_that_is_unknown() {
             ["killed", "power-loss"].map(|fault| cell(&found, "db", fault)["measured"]["lost-writes"] != 0);
         assert_eq!(loses, expected, "{options}");
     }
+    // The markers of one service say nothing about the writes of another one.
+    let other = "other: { image: 'redis:7', command: redis-server }, db:";
+    file(
+        "",
+        "x-stormglass: { databases: { other: { kind: none } }, objectives: [{ service: other, lost-writes: 0 }] }",
+    );
+    write(
+        &folder,
+        "compose.yaml",
+        &fs::read_to_string(folder.path().join("compose.yaml")).unwrap().replacen("db:", other, 1),
+    );
+    assert!(
+        run(&folder, "run compose.yaml --set seeds=1", 3)
+            .contains("`lost-writes` of `other` (killed) could not be measured")
+    );
     file("", "x-stormglas: {}");
     assert!(run(&folder, "compose compose.yaml", 0).contains("`x-stormglas` has no effect"));
     file("", "x-stormglass: { databases: { db: { password: wrong } } }");
@@ -212,7 +229,7 @@ fn mistakes_in_the_settings_have_their_places() {
     let services = "services: { web: { image: a, ports: [80] }, Tests: { image: a, profiles: [x], depends_on: [b] }, b: { image: a, profiles: [y] } }";
     for (setting, place, message) in [
         ("objective: []", "3:3", "did you mean `objectives`"),
-        ("test: nobody", "3:9", "nobody"),
+        ("test: missing", "3:9", "missing"),
         ("requests: [/items]", "3:14", "this is no request"),
         ("objectives: [{ fault: kill, downtime: 1s }]", "3:25", "did you mean `killed`"),
         ("objectives: [{ lost-writes: none }]", "3:31", "whole number"),

@@ -8,7 +8,7 @@ use crate::system::output::text::excerpt;
 
 /// Users number their requests in this header, so that a proxy's second attempt can be told from another request.
 pub(crate) const REQUEST_NUMBER: &str = "X-Stormglass-Request";
-/// The commands of Redis and the verbs of SQL that change nothing, or that nobody waits for.
+/// The commands of Redis and the verbs of SQL that change nothing, or that only manage the connection.
 const READS: [&str; 22] = [
     "SELECT", "BEGIN", "ROLLBACK", "GET", "MGET", "HGET", "HMGET", "HGETALL", "EXISTS", "TTL", "PING",
     "INFO", "HELLO", "AUTH", "CLIENT", "WATCH", "UNWATCH", "SCAN", "SMEMBERS", "LRANGE", "ZRANGE", "QUIT",

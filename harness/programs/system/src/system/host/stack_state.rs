@@ -1,4 +1,4 @@
-//! What the hosts of a stack tell its users: their calls, their logs, whether they are well, and how the test suite has ended.
+//! What the hosts of a stack report to its users: their calls, their logs, whether they are well, and how the test suite has ended.
 
 use std::collections::{BTreeMap, BTreeSet};
 

@@ -122,7 +122,7 @@ impl Wiretap {
         self.abandon(|flow, it| it.is_dead && it.ends.0 == host && !flows.contains(&flow), now);
     }
 
-    /// How many pooled connections are dead without anybody knowing.
+    /// How many pooled connections are dead, although their callers have not noticed that.
     pub(crate) fn dead(&self) -> usize {
         self.connections.values().filter(|it| it.is_dead).count()
     }

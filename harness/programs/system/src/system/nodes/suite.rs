@@ -15,7 +15,7 @@ impl ProgramNode {
         self.member.is_suite(self.member.address)
     }
 
-    /// Whether it must not start now. Nobody waits for it.
+    /// Whether it must not start now. The set-up does not wait for it.
     pub(super) fn is_idle_suite(&self, cx: &mut Cx<'_>) -> bool {
         if !self.is_suite() {
             return false;

@@ -1,4 +1,4 @@
-//! What a node of a stack tells its users before and after each step.
+//! What a node of a stack reports to its users before and after each step.
 
 use std::net::IpAddr;
 

@@ -146,7 +146,7 @@ impl Design {
         let (driver, at) = if repeats {
             (Driver::Suite, warm_up + ended.since(warm_up) / 2)
         } else {
-            (Driver::Nobody, warm_up + SECOND)
+            (Driver::Idle, warm_up + SECOND)
         };
         for &group in &calm.services {
             let host = calm.member.layout.nodes_of(group)[0].into();

@@ -37,7 +37,7 @@ pub(super) enum Driver {
     /// The test commands of the calm plan.
     Commands,
     /// Nothing runs before the recovery.
-    Nobody,
+    Idle,
 }
 
 impl Setting {

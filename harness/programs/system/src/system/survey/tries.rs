@@ -17,7 +17,7 @@ const POINTS_OF_SUITE: [usize; 2] = [4, 16];
 /// A request that takes this long is acknowledged before its answer, and a stop can meet it.
 const LONG: Duration = Duration::from_millis(50);
 const BRIEF: Duration = Duration::from_secs(1);
-/// A refusal outlasts the retries of a request for which somebody waits.
+/// A refusal outlasts the retries of a call that serves another request.
 const RETRIES: Duration = Duration::from_secs(10);
 /// A lost answer outlasts the usual timeout of 30 seconds.
 const SILENCE: Duration = Duration::from_secs(35);
