@@ -94,7 +94,8 @@ def main() -> None:
     add = find(r"^\$ (cargo add [^\n]+)", guide).replace("URL", f"{ROOT.as_uri()} --rev {commit}")
     os.environ.pop("CARGO_TARGET_DIR", None)
     with tempfile.TemporaryDirectory() as folder:
-        crates, seconds = build(Path(folder, "shop"), add, find(r"^```rust,test_harness\n(.*?)^```", guide), newest)
+        ping = find(r"^```rust,test_harness\n(#\[test\]\nfn ping.*?)^```", guide)
+        crates, seconds = build(Path(folder, "shop"), add, ping, newest)
         if crates > MOST_CRATES:
             sys.exit(f"the first test may need at most {MOST_CRATES} crates")
         if newest:
