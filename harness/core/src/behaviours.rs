@@ -61,6 +61,8 @@ pub struct Behaviours {
     pub containers_are_services: bool,
     /// Writing to the settings of TCP in `/proc/sys` has no effect, and a connection gives up after 15 retries, however long these take.
     pub tcp_ignores_sysctls: bool,
+    /// A quiet end stops only the loss of messages, and the network still reorders them.
+    pub reorders_to_the_end: bool,
 }
 
 impl Behaviours {
@@ -95,6 +97,7 @@ impl Behaviours {
             busy_waits_keep_turn: format < 4,
             containers_are_services: format < 4,
             tcp_ignores_sysctls: format < 4,
+            reorders_to_the_end: format < 4,
         }
     }
 }

@@ -4,6 +4,7 @@
 //! influence each other. Hosts are identified by their index in the cluster: nodes first, then clients.
 
 use fixedbitset::FixedBitSet;
+use stormglass_core::behaviours::Behaviours;
 use stormglass_core::cluster::Cluster;
 use stormglass_core::random::{CausalId, Draws, Purpose, Ratio};
 use stormglass_core::sorted::SortedMap;
@@ -416,10 +417,14 @@ impl Network {
         self.uniform = self.uniform_delay();
     }
 
-    /// From now on, only faults lose messages.
-    pub(crate) fn end_steady_loss(&mut self) {
-        self.link.loss = Ratio::ZERO;
-        self.links.iter_mut().for_each(|(_, link)| link.loss = Ratio::ZERO);
+    /// From now on, only faults lose or reorder messages.
+    pub(crate) fn become_quiet(&mut self, behaviours: Behaviours) {
+        for link in std::iter::once(&mut self.link).chain(self.links.iter_mut().map(|(_, link)| link)) {
+            link.loss = Ratio::ZERO;
+            if !behaviours.reorders_to_the_end {
+                link.reorder = Ratio::ZERO;
+            }
+        }
     }
 
     fn uniform_delay(&self) -> Option<(u64, u64)> {

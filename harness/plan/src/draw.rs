@@ -178,7 +178,7 @@ fn draw(
         boot,
         params: environment::settings(scenario, &system.settings, storm, seed),
         buggify: points.into_iter().map(|(point, rate)| (point.to_owned(), rate)).collect(),
-        quiet_end: scenario.network.is_none() && !network.link.loss.is_zero(),
+        quiet_end: scenario.network.is_none() && network.link.loses_or_reorders(),
         changes,
         network,
         disk: environment::disk(scenario, seed),

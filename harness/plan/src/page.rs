@@ -80,7 +80,7 @@ impl Display for Page<'_> {
 impl Page<'_> {
     fn network_and_disk(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let plan = self.0;
-        let is_quiet = plan.has_quiet_end() && !plan.network.link.loss.is_zero();
+        let is_quiet = plan.has_quiet_end() && plan.network.link.loses_or_reorders();
         let end = if is_quiet { "; quiet end" } else { "" };
         writeln!(f, "network   {}{end}", plan.network.link)?;
         for link in plan.network.links.iter().take(LINKS_SHOWN) {

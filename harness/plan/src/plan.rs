@@ -57,8 +57,8 @@ pub struct OpenPlan {
     /// The [`buggify`](stormglass_core::context::Context::buggify) points that are turned on, each with the share of its visits at which it
     /// fires. A point that is added to a system later is not among them, so it does not change the run.
     pub buggify: BTreeMap<String, Ratio>,
-    /// Whether the steady loss of the network ends with the faults. No system can promise that every request succeeds in time while
-    /// messages are still lost.
+    /// Whether the steady loss and reordering of the network end with the faults. No system can promise that every request succeeds in
+    /// time while messages are still lost or held back.
     pub quiet_end: bool,
     /// What an operator does.
     pub changes: Changes,
@@ -242,6 +242,13 @@ pub struct Link {
     #[serde(skip_serializing_if = "Ratio::is_zero")]
     #[cfg_attr(feature = "schema", schemars(!skip_serializing_if))]
     pub reorder: Ratio,
+}
+
+impl Link {
+    /// Whether a quiet end changes this link.
+    pub(crate) fn loses_or_reorders(&self) -> bool {
+        !self.loss.is_zero() || !self.reorder.is_zero()
+    }
 }
 
 /// One direction of a link, with its own settings.

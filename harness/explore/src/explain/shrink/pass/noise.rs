@@ -26,7 +26,8 @@ pub(super) fn remove(search: &mut Search<'_>) {
     }
     let best = search.best.clone();
     search.first([changed(&*best, |plan| plan.wire = false)]);
-    search.first([changed(&*search.best, |plan| plan.quiet_end &= !plan.network.link.loss.is_zero())]);
+    let is_noisy = |link: &Link| !link.loss.is_zero() || !link.reorder.is_zero();
+    search.first([changed(&*search.best, |plan| plan.quiet_end &= is_noisy(&plan.network.link))]);
     let best = search.best.clone();
     search
         .first(constants(&best.disk.sync).map(|sync| changed(&*best, |plan| plan.disk.sync = sync.clone())));
