@@ -59,6 +59,7 @@ nav:
           - guides/kept.md
           - guides/ci.md
           - guides/searching.md
+          - guides/speed.md
       - troubleshooting.md
   - Concepts:
       - concepts/seeds.md

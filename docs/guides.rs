@@ -4,8 +4,6 @@
 mod guides {
     #[doc = include_str!("guides/first-test.md")]
     struct FirstTest;
-    #[doc = include_str!("reference/sim.md")]
-    struct Sim;
     #[doc = include_str!("guides/operations.md")]
     struct Operations;
     #[doc = include_str!("reference/state-machines.md")]

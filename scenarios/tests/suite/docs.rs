@@ -2,7 +2,8 @@
 //!
 //! Each page is executed from top to bottom in an empty folder. A block with `file=PATH` is written to that file, and a `diff` with `in=PATH` is applied
 //! to it. Each line of a `sh` block runs, and must exit with 0 unless its comment is `# exits with N`. The same holds for the commands of
-//! `stormglass` in `console` blocks, which must also print the lines below them.
+//! `stormglass` in `console` blocks, which must also print the lines below them; `…` stands for any text there. In a `yaml` block
+//! with `steps`, each step that runs `stormglass` must exit with 0.
 
 use std::collections::BTreeSet;
 use std::fs;
@@ -137,7 +138,10 @@ fn execute(line: &str, folder: &Path) -> String {
 fn execute_console(block: &str, folder: &Path) {
     for step in format!("\n{block}").split("\n$ ").filter(|step| step.starts_with("stormglass ")) {
         let output = execute(step.lines().next().unwrap(), folder);
-        step.lines().skip(1).for_each(|line| assert!(output.contains(line), "{line}\n{output}"));
+        for line in step.lines().skip(1) {
+            let is_printed = output.lines().any(|printed| line.split('…').all(|part| printed.contains(part)));
+            assert!(is_printed || line.is_empty(), "{line}\n{output}");
+        }
     }
 }
 
@@ -176,6 +180,11 @@ pub(crate) fn follow(guide: &str) {
             fs::write(file, content.replace(&old, &new)).unwrap();
         } else if info == "sh" {
             block.iter().for_each(|line| drop(execute(line, folder.path())));
+        } else if info == "yaml steps" {
+            let commands = block.iter().filter_map(|line| line.trim().strip_prefix("- run: "));
+            for command in commands.filter(|command| command.starts_with("stormglass ")) {
+                execute(command.split(" >").next().unwrap(), folder.path());
+            }
         } else if info == "console" {
             execute_console(&block.join("\n"), folder.path());
         }
@@ -230,6 +239,7 @@ fn the_guides_to_storms_and_measures_work() {
 #[test]
 fn the_guide_to_hunts_works() {
     follow("guides/searching.md");
+    follow("guides/speed.md");
     follow("reference/search.md");
 }
 
@@ -246,6 +256,7 @@ fn the_guide_to_sweeps_on_many_machines_works() {
 
 #[test]
 fn the_guides_to_faults_checks_and_histories_work() {
+    follow("reference/faults.md");
     follow("reference/injection.md");
     follow("reference/checks.md");
     follow("reference/histories.md");

@@ -1,4 +1,4 @@
-//! What only the command uses.
+//! What only the command and the generator of the reference use.
 
 use std::path::{Path, PathBuf};
 
@@ -6,6 +6,7 @@ use stormglass_files::internal::variables::expansion::Variables;
 use stormglass_files::{Diagnostics, Source};
 use stormglass_plan::internal::secrets;
 
+pub use crate::keys::keys_by_place;
 use crate::node::portable;
 use crate::project::Project;
 pub use crate::scenario::Wanted;

@@ -66,6 +66,36 @@ pub(crate) const GRANT: Keys = keys("source target mode", "uid gid", "");
 pub(crate) const GRANTED: Keys =
     keys("name file content environment external", "labels", "driver driver_opts template_driver");
 
+/// Each kind of mapping, with its place in a file. The reference is generated from this list.
+const ALL: [(&str, &Keys); 21] = [
+    ("the top of a file", &TOP),
+    ("a service", &SERVICE),
+    ("its `build`", &BUILD),
+    ("its `healthcheck`", &HEALTH),
+    ("its `depends_on`", &DEPENDENCY),
+    ("its `deploy`", &DEPLOY),
+    ("its `deploy.resources`", &RESOURCES),
+    ("its `deploy.resources.limits`", &LIMITS),
+    ("its `deploy.restart_policy`", &RESTART),
+    ("its `env_file`", &ENV_FILE),
+    ("its `ports`", &PORT),
+    ("its `networks`", &ATTACHMENT),
+    ("its `volumes`", &MOUNT),
+    ("its `volumes.volume`", &OF_VOLUME),
+    ("its `volumes.bind`", &OF_BIND),
+    ("its `volumes.tmpfs`", &OF_TMPFS),
+    ("its `secrets` and `configs`", &GRANT),
+    ("`include`", &INCLUDE),
+    ("`networks` at the top", &NETWORK),
+    ("`volumes` at the top", &VOLUME),
+    ("`secrets` and `configs` at the top", &GRANTED),
+];
+
+/// For each place in a file, the keys that are used, that have no effect, and that are refused, with spaces between them.
+pub fn keys_by_place() -> impl Iterator<Item = (&'static str, [&'static str; 3])> {
+    ALL.into_iter().map(|(place, keys)| (place, [keys.used, keys.idle, keys.refused]))
+}
+
 /// What the user should know.
 #[derive(Default)]
 pub(crate) struct Notes {

@@ -8,6 +8,8 @@
 //! | `keeps-running` | A program exits only in reaction to a disk error, on a disk that a fault has damaged, or as `may-exit` or `restart` allows. It is then started again. After three quick exits on a damaged disk, the node stays stopped. The check also covers a child process that aborts or crashes. No disk error explains a signal such as `SIGSEGV`, or an uncaught programming error, such as a null pointer or an index out of bounds. |
 //! | `no-forbidden-lines` | No line matches `never`, except after such a fault of the disk. |
 //! | `becomes-ready` | The pattern `ready` matches, and a node that was ready becomes ready again after faults, exits and restarts. Otherwise the run is undecided, and the report shows the end of its log. Without a pattern, a node that never listens causes a warning. |
+//! | `service-recovers` | A container, or a program with a health check or `restart`, works again after the faults, and does not keep exiting. |
+//! | `stops-gracefully` | After its stop signal, a container answers the HTTP requests that it has read. |
 //! | `faults-meet-clients` | Faults that begin while the clients still wait for the nodes are counted as excused. If all do, the scenario is not checked: lengthen `phases.warm-up`. |
 //! | `changes-happen` | Each change begins, and its command exits with status 0 or its program starts again. Otherwise the run is undecided. A change is counted as excused if a fault can have hindered it, or if it has not ended and was due in the last 3 seconds. |
 //! | `assertions`, `commands-succeed`, `commands-end` | The assertions of programs hold, and their test commands succeed and end. |
