@@ -3,12 +3,11 @@
 use std::io::Write;
 use std::path::Path;
 
-use stormglass_core::trace::Kind;
 use stormglass_core::verdict::Verdict;
 use stormglass_explore::internal::HostNames;
 use stormglass_explore::report::ALERTS;
 use stormglass_explore::shrink::Effort;
-use stormglass_explore::{Registry, Report, traced};
+use stormglass_explore::{Registry, Report};
 use stormglass_plan::engine::Tracing;
 use stormglass_story::availability::availability_page;
 use stormglass_story::failure::{Failure, failure_page};
@@ -72,15 +71,7 @@ impl Shown {
     /// # Errors
     /// If no plan can be drawn for the seed, or `out` cannot be written to.
     pub fn print_events(&self, tracing: Tracing, out: &mut dyn Write) -> Result<(), UsageError> {
-        let traced =
-            traced(&*self.run.case, self.run.seed, tracing).map_err(|problem| self.run.error(&problem))?;
-        let names = HostNames::of(&traced);
-        for record in traced.trace.unwrap_or_default().records {
-            if tracing == Tracing::On || record.kind == Kind::Log {
-                print(out, &names.record(&record))?;
-            }
-        }
-        print(out, "")
+        crate::internal::print_events(&self.run, tracing, &[], out)
     }
 
     /// Prints the availability if it is measured, the figures, and the story. `saved` is a file that the user has named.

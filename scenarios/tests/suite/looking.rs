@@ -212,6 +212,27 @@ fn log_lines_are_shown_with_their_time_and_node() {
     assert!(replay(&["--log", "raft=loud"]).unwrap_err().contains("is not a valid log filter"));
 }
 
+#[test]
+fn node_selects_the_lines_of_logs_and_traces() {
+    let (folder, _) = short();
+    let replay =
+        |options: &str| crate::installed::run(&folder, &format!("replay short.toml --seed 1 {options}"), 0);
+    for option in ["--log debug", "--trace"] {
+        let lines_of = |node: &str, page: &str| {
+            let events = page.lines().filter(|line| line.split_whitespace().nth(1) == Some(node));
+            Vec::from_iter(events.map(str::to_owned))
+        };
+        let (all, some) = (replay(option), replay(&format!("{option} --node n1 --node c0")));
+        for node in ["n1", "n2"] {
+            let lines = lines_of(node, &all);
+            assert!(!lines.is_empty(), "{all}");
+            assert_eq!(lines_of(node, &some), if node == "n2" { Vec::new() } else { lines });
+        }
+        assert!(!some.contains("has no effect"), "{some}");
+    }
+    assert!(replay("--availability --node n1").contains("warning: --node has no effect without --at"));
+}
+
 /// The timelines of a sweep's failures include log lines, and do not depend on the number of jobs.
 #[test]
 fn logs_of_a_sweep_do_not_depend_on_the_number_of_jobs() {

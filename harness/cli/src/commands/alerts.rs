@@ -69,6 +69,9 @@ impl Alerts {
                 names.join(", ")
             )));
         }
+        if self.save.is_some() && self.seed.is_none() {
+            crate::output::notice("warning: --save has no effect without --seed");
+        }
         match (self.seed.map(Seed), &self.save, Promtool::find()) {
             (Some(seed), Some(file), _) => save(app, &drills[0], seed, file, out),
             (_, _, None) => {

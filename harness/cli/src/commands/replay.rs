@@ -8,6 +8,7 @@ use std::io::Write;
 use std::path::PathBuf;
 
 use clap::{Args, ValueEnum};
+use stormglass_console::internal::print_events;
 use stormglass_console::replay::{self, Shown};
 use stormglass_core::id::Address;
 use stormglass_core::time::{Duration, Time};
@@ -53,7 +54,8 @@ pub(crate) struct Replay {
     /// Show the state of all hosts at this virtual time, such as 2.1s
     #[arg(long, value_name = "TIME", conflicts_with_all = ["step", "trace", "availability", "format"], help_heading = "Inspection options")]
     at: Option<Duration>,
-    /// Show the full state of this node or client, such as n1, c0 or db. You can repeat this option
+    /// Select a node or client, such as n1, c0 or db. With --at, show its full state. With --log or --trace, leave out the lines of the others. You can
+    /// repeat this option
     #[arg(long, value_name = "HOST", requires = "at", help_heading = "Inspection options")]
     node: Vec<String>,
     /// Save the files on the disks at the time of --at into this new folder. With --node, save only those of the named nodes
@@ -108,6 +110,7 @@ enum ReplayFormat {
 impl Replay {
     pub(crate) fn execute(&self, app: &App, out: &mut dyn Write) -> Result<ExitStatus, UsageError> {
         self.check_options()?;
+        self.warn_of_idle_options();
         let mut run = single_run::find(app, &self.run)?.on(self.engine.as_deref())?;
         if self.save_files.is_some() && !app.facts_of(&run.scenario).has_operating_system {
             let system = &run.scenario.system;
@@ -166,7 +169,8 @@ impl Replay {
         match (self.format, &self.output) {
             (ReplayFormat::Text, _) => {
                 if self.trace || self.log.is_some() {
-                    shown.print_events(if self.trace { Tracing::On } else { Tracing::Overview }, out)?;
+                    let tracing = if self.trace { Tracing::On } else { Tracing::Overview };
+                    print_events(&shown.run, tracing, &hosts, out)?;
                 }
                 shown.print(self.save.as_deref(), out)
             }
@@ -202,6 +206,24 @@ impl Replay {
                 self.save.as_deref().map_or(Ok(()), plan_file::check_target)
             }
             (_, Some(option), _) => Err(UsageError::new(format!("`{option}` only works with --format text"))),
+        }
+    }
+
+    /// The parser does not insist on a required option if that conflicts with a given one. Releases have accepted such command lines.
+    fn warn_of_idle_options(&self) {
+        let has_lines = self.format == ReplayFormat::Text && (self.trace || self.log.is_some());
+        let options = [
+            (
+                "--node",
+                !self.node.is_empty() && self.at.is_none() && !has_lines,
+                "--at, or --log or --trace as text",
+            ),
+            ("--save-files", self.save_files.is_some() && self.at.is_none(), "--at"),
+            ("--show-secrets", self.show_secrets && self.log.is_none(), "--log"),
+            ("--process", self.inside.has_idle_process(), "--gdb"),
+        ];
+        for (option, _, needed) in options.into_iter().filter(|&(_, is_idle, _)| is_idle) {
+            notice(&format!("warning: {option} has no effect without {needed}"));
         }
     }
 

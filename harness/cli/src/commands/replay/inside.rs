@@ -55,6 +55,11 @@ impl Inside {
         given.into_iter().find(|(_, is_given)| *is_given).map(|(option, _)| option)
     }
 
+    /// Whether a process is named without a debugger.
+    pub(super) fn has_idle_process(&self) -> bool {
+        self.process.is_some() && self.look.gdb.is_none()
+    }
+
     pub(super) fn check(
         &self,
         hosts: &[Address],
