@@ -42,7 +42,7 @@ test *arguments:
 [group('everyday')]
 lint:
     .ci/tools python
-    shellcheck -x .ci/run .ci/nightly .ci/tools .ci/unpack-debs .ci/install-test .ci/cache .ci/dist/build .ci/dist/test .ci/releases/rustdoc-json harness/fleet/tests/slurm.sh harness/fleet/tests/slurm/*.sh systems-under-test/servers/*/*.sh systems-under-test/orders/*.sh harness/programs/system/tests/repeat.sh harness/engines/mini-redis/run
+    shellcheck -x .ci/run .ci/nightly .ci/tools .ci/unpack-debs .ci/install-test .ci/try-compose .ci/cache .ci/dist/build .ci/dist/test .ci/releases/rustdoc-json harness/fleet/tests/slurm.sh harness/fleet/tests/slurm/*.sh systems-under-test/servers/*/*.sh systems-under-test/orders/*.sh harness/programs/system/tests/repeat.sh harness/engines/mini-redis/run
     ruff format --no-cache --check {{scripts}}
     ruff check --config .ci/ruff.toml --no-cache {{scripts}} harness/python harness/fleet/tests/slurm harness/programs systems-under-test/servers systems-under-test/shop systems-under-test/outages systems-under-test/orders snapshots/inputs/networks snapshots/inputs/stack scenarios/tests scenarios/benches
     mypy --strict --cache-dir target/mypy {{scripts}}
@@ -148,10 +148,15 @@ servers-test $STORMGLASS_PACKAGES=packages:
 
 # Builds the images of an ordinary stack, and finds its seven bugs: `just orders driven.toml`. Needs Debian 12.
 [group('test')]
-orders *arguments='compose.yaml --test tests':
-    test -d target/orders/oci || systems-under-test/orders/images.sh target/orders
+orders *arguments='compose.yaml --test tests': orders-images
     cargo run -q -- unpack oci:target/orders/oci
     systems-under-test/orders/check.sh "${CARGO_TARGET_DIR:-target}/debug/stormglass" {{arguments}}
+
+# Several steps of the nightly run may ask for these images at once.
+[private]
+orders-images:
+    mkdir -p target/orders
+    flock target/orders/lock sh -c 'test -f target/orders/oci/oci-layout || systems-under-test/orders/images.sh target/orders'
 
 # Compares how Stormglass and Compose read generated projects, and gives random texts to the readers of variables and commands.
 [group('test')]
@@ -544,7 +549,7 @@ linking-test $CARGO_TARGET_DIR="target/linking":
 
 # Installs the last commit from a git URL and from the packaged crates, and uses it in an empty folder: `just install-test git`.
 [group('release')]
-install-test *sources:
+install-test *sources: orders-images
     .ci/install-test {{sources}}
 
 # Builds the command as a wheel and as an archive in target/dist. With the URL of the repository, `stormglass init` needs no option there.
@@ -553,9 +558,9 @@ dist url="":
     .ci/tools dist
     .ci/dist/build {{quote(url)}}
 
-# Installs these two in an empty folder without Rust, and runs the tour, a storm of etcd, and the tests of the plugin for pytest.
+# Installs these two in an empty folder without Rust, and runs the tour, a storm of etcd, a Compose file, and the tests of the plugin for pytest.
 [group('release')]
-dist-test:
+dist-test: orders-images
     .ci/tools dist
     .ci/dist/test
 
