@@ -8,7 +8,7 @@ use super::prelude::*;
 pub struct ClockJump {
     /// The nodes or clients.
     pub target: Target,
-    /// How far: `+` forward, `-` backward.
+    /// How far: `+` forward, `-` backward. The clock does not jump back when the fault ends.
     pub by: Skew,
 }
 

@@ -15,7 +15,7 @@ const HOLDS_PER_STEP: u64 = 100;
 pub struct Preempt {
     /// The nodes.
     pub target: Target,
-    /// The share of the places that are used. Of a large file, only those in about 2,000 functions count.
+    /// The share of the atomic instructions, calls and stores at which threads can be stopped. In a large executable, only about 2,000 functions are used.
     #[serde(default = "every")]
     pub share: Ratio,
     /// The longest time for which a preempted thread is held back. Without it, only threads that are ready can overtake it.

@@ -4,7 +4,7 @@
 //! |---|---|
 //! | `linearizable`, `recovers` | The history is linearizable, and the service resumes after the faults. Other workloads have other checks in place of `linearizable`. |
 //! | `every-kind-recovers` | After the faults, operations of each kind succeed again, and are not only refused without a reason. If one kind never succeeds, the run is undecided, and the report shows its most frequent error. |
-//! | `final-reads` | A read succeeds in the last phase, and at most two fail after the last one that does. With a bound on losses, one of the reads with which the clients end succeeds. Otherwise lost writes would go unnoticed, and the run is undecided. |
+//! | `final-reads` | A read succeeds in the last phase, and at most two fail after the last one that does. With a bound on losses, the last read of some client must succeed. Otherwise lost writes would go unnoticed, and the run is undecided. |
 //! | `keeps-running` | A program exits only in reaction to a disk error, on a disk that a fault has damaged, or as `may-exit` or `restart` allows. It is then started again. After three quick exits on a damaged disk, the node stays stopped. The check also covers a child process that aborts or crashes. No disk error explains a signal such as `SIGSEGV`, or an uncaught programming error, such as a null pointer or an index out of bounds. |
 //! | `no-forbidden-lines` | No line matches `never`, except after such a fault of the disk. |
 //! | `becomes-ready` | The pattern `ready` matches, and a node that was ready becomes ready again after faults, exits and restarts. Otherwise the run is undecided, and the report shows the end of its log. Without a pattern, a node that never listens causes a warning. |
