@@ -29,6 +29,7 @@ mod elections;
 mod exec;
 mod exits;
 mod false_alarms;
+mod features;
 mod fleet;
 mod former_names;
 mod formulas;
