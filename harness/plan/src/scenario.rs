@@ -101,7 +101,7 @@ pub struct OpenScenario {
 pub struct KnownFailure {
     /// The check that the bug violates.
     pub check: String,
-    /// A regular expression that tells this bug from others. It must match a line of the violation's message, or a line that `replay --log`
+    /// A regular expression that distinguishes this bug from others. It must match a line of the violation's message, or a line that `replay --log`
     /// prints in the 60 seconds before the violation: the output of a program, or what a crash has lost. If the summary names
     /// nodes, only their lines count.
     pub pattern: String,

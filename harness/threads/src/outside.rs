@@ -5,7 +5,7 @@
 //! # Limits
 //!
 //! Stormglass replaces functions of the C library. That needs Linux with a dynamically linked glibc, and is tested on x86-64. On other systems and under a sanitizer,
-//! everything is real; `CONFINES` tells which. The check `determinism` still reports runs whose events differ in time or order.
+//! everything is real; the constant `CONFINES` says which case applies. The check `determinism` still reports runs whose events differ in time or order.
 //!
 //! - System calls that bypass these functions stay real. `rustix`, `io_uring` and writes to a mapped file do that.
 //! - State of the whole process does not follow the seed. That includes statics, the keys of `ahash` and `hashbrown`, and a `HashMap` that was created

@@ -89,7 +89,7 @@ pub struct Client {
     /// With Maelstrom: the number in the id that the first node sees. The others follow in order.
     #[serde(default)]
     pub first_id: u32,
-    /// With Maelstrom: nodes are told these neighbors, and the workload `set` sends the requests of `broadcast` instead of `g-set`.
+    /// With Maelstrom: nodes get these neighbors, and the workload `set` sends the requests of `broadcast` instead of `g-set`.
     pub topology: Option<Neighbors>,
 }
 

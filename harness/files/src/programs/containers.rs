@@ -56,7 +56,7 @@ pub struct Volume {
     pub shared: Option<String>,
 }
 
-/// A command that tells whether the program works. The image or Docker decides what is left out.
+/// A command that tests whether the program works. Keys that are left out have the values of the image, or the defaults of Docker.
 #[derive(Clone, Debug, Default, Deserialize)]
 #[cfg_attr(feature = "scenarios", derive(schemars::JsonSchema))]
 #[serde(rename_all = "kebab-case", deny_unknown_fields, default)]
@@ -160,7 +160,7 @@ pub(super) fn check(groups: &BTreeMap<String, Program>) -> Result<(), Problem> {
             (
                 "ready",
                 group.ready.is_some() && group.health.is_some(),
-                "`health` already tells when the program is ready",
+                "`health` already decides when the program is ready",
             ),
             (
                 "folder",

@@ -52,7 +52,7 @@ pub struct Variety {
     #[serde(skip_serializing_if = "Option::is_none")]
     pub keep_rate: Option<bool>,
     /// For real programs: whether each 16 seeds share their first start and their warm-up, which saves time. Turn it off to find bugs that
-    /// depend on chance in the first start. Default: true.
+    /// need a rare first start. Default: true.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub shares_boots: Option<bool>,
     /// How many tries of the systematic search come with each seed. A try is a short run with one or two faults at chosen points. With 0,

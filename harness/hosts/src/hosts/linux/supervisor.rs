@@ -83,7 +83,7 @@ fn start_again(earlier_runs: u32) -> TestCode {
         Some(test) => [test, "--exact", "--include-ignored", "--nocapture", "--quiet", "--test-threads=1"]
             .map(str::to_owned)
             .into(),
-        None => panic!("call `run` on the thread of the test, whose name tells how to start the hosts"),
+        None => panic!("call `run` on the thread of the test, because its name is needed to start the hosts"),
     };
     let inherited = env::vars_os()
         .filter_map(|(name, value)| Some((name.into_string().ok()?, value.into_string().ok()?)));
