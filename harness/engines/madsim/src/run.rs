@@ -23,6 +23,16 @@ const DRAIN_TIME: Duration = Duration::from_millis(2);
 /// Time for killed nodes to drop their tasks. Tasks that still exist when the runtime is dropped leak memory.
 const SHUTDOWN_TIME: Duration = Duration::from_millis(20);
 
+/// What has last happened to a node of madsim.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum State {
+    /// It may still be down in the plan. The driver asks for each restart only once, so it must not be killed now.
+    Started,
+    /// It has crashed in the plan, and finishes its last sends.
+    Draining,
+    Killed,
+}
+
 pub(crate) fn run<S: System>(
     system: &S,
     plan: &Arc<Plan>,
@@ -38,10 +48,10 @@ pub(crate) fn run<S: System>(
             Rc::new(SharedHosts::new(HostDriver::new(system, plan, tracing), MadsimClock::new(), kind));
         let nodes: Vec<NodeId> = (0..shared.driver.hosts()).map(|host| boot(&shared, host).id()).collect();
         let nodes = Rc::new(nodes);
-        let killed = Rc::new(RefCell::new(vec![false; nodes.len()]));
+        let states = Rc::new(RefCell::new(vec![State::Started; nodes.len()]));
         let driver = shared.driver.clone();
         let send = |message| shared.transport.send(&message);
-        let after_events = || lifecycle(&shared, &nodes, &killed);
+        let after_events = || lifecycle(&shared, &nodes, &states);
         driver.drive(driver.nemesis(), &shared.clock, send, after_events).await;
         let handle = Handle::current();
         for &node in nodes.iter() {
@@ -65,22 +75,23 @@ fn boot<S: System>(shared: &Rc<SharedHosts<S>>, host: usize) -> NodeHandle {
 fn lifecycle<S: System>(
     shared: &Rc<SharedHosts<S>>,
     nodes: &Rc<Vec<NodeId>>,
-    killed: &Rc<RefCell<Vec<bool>>>,
+    states: &Rc<RefCell<Vec<State>>>,
 ) {
     for host in shared.driver.crashed_hosts() {
-        let (shared, nodes, killed) = (shared.clone(), nodes.clone(), killed.clone());
+        states.borrow_mut()[host] = State::Draining;
+        let (shared, nodes, states) = (shared.clone(), nodes.clone(), states.clone());
         madsim::task::spawn_local(async move {
             madsim::time::sleep(DRAIN_TIME).await;
             // The host may have restarted already.
-            if shared.driver.is_down(host) && !killed.borrow()[host] {
-                killed.borrow_mut()[host] = true;
+            if shared.driver.is_down(host) && states.borrow()[host] == State::Draining {
+                states.borrow_mut()[host] = State::Killed;
                 shared.transport.close(host);
                 Handle::current().kill(nodes[host]);
             }
         });
     }
     for host in shared.driver.restarting_hosts() {
-        if std::mem::replace(&mut killed.borrow_mut()[host], false) {
+        if std::mem::replace(&mut states.borrow_mut()[host], State::Started) == State::Killed {
             Handle::current().restart(nodes[host]);
         } else {
             shared.driver.reschedule(host);

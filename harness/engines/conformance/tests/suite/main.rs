@@ -7,5 +7,6 @@ mod kinds;
 mod pages;
 mod panics_and_hangs;
 mod raft;
+mod restarts;
 mod soak;
 mod verdicts;
