@@ -16,7 +16,7 @@
 //!
 //! **The engines are a workspace of their own.** `--cfg madsim` would rebuild everything else. The kernel needs no flag and no tokio.
 //!
-//! **In real time, only time in which the run had a processor counts.** On real sockets the clock counts at most 20 ms between two readings. Time in which the machine had no processor for a run does not happen in
+//! **In real time, only time in which the run had a processor counts.** On real sockets the clock counts at most 20 ms between two readings, and stops while a timer is overdue. Time in which the machine had no processor for a run does not happen in
 //! that run, so checks of recovery mean the same on a busy machine.
 //!
 //! **Conformance compares verdicts and effects.** For each kind of fault and each planted bug of Raft, every engine must agree with the kernel, or a written reason explains the difference.
