@@ -14,6 +14,8 @@
 
 use std::fs::read_to_string;
 
+use stormglass_core::internal::control_groups::{MEMORY, limit_files};
+
 /// Allocators reserve address space in blocks. mimalloc takes 32 MiB at once, and as much again to align them.
 const ALLOCATOR_BLOCKS: u64 = 64 << 20;
 
@@ -75,11 +77,12 @@ impl Limit {
 fn limits() -> impl Iterator<Item = Limit> {
     let machine = kibibytes("/proc/meminfo", "MemTotal:")
         .map(|total| total + kibibytes("/proc/meminfo", "SwapTotal:").unwrap_or_default());
+    let groups = read_to_string("/proc/self/cgroup").unwrap_or_default();
+    let of_groups = limit_files(&groups, "memory", MEMORY).iter().filter_map(|file| number(file, "")).min();
     let limits = [
         (number("/proc/self/limits", "Max address space"), "VmSize:", Counted::Addresses),
         (number("/proc/self/limits", "Max data size"), "VmData:", Counted::Addresses),
-        (number("/sys/fs/cgroup/memory.max", ""), "VmRSS:", Counted::Pages),
-        (number("/sys/fs/cgroup/memory/memory.limit_in_bytes", ""), "VmRSS:", Counted::Pages),
+        (of_groups, "VmRSS:", Counted::Pages),
         (machine, "VmRSS:", Counted::Pages),
     ];
     limits.into_iter().filter_map(|(total, used, counted)| {

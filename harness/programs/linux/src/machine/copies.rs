@@ -3,9 +3,9 @@
 //! A copy begins with almost no memory of its own, and can grow to the size of the original. It counts with that size. Together, the
 //! copies of a process may take half of the memory, of the threads and of the descriptors that it may use.
 
-use std::path::Path;
 use std::sync::{LazyLock, Mutex, PoisonError};
 
+use stormglass_core::internal::control_groups::{MEMORY, limit_files};
 use stormglass_tracer::Copier;
 
 use super::Machine;
@@ -88,11 +88,11 @@ fn limits() -> Size {
     };
     let groups = std::fs::read_to_string("/proc/self/cgroup").unwrap_or_default();
     let of_groups = |controller, names| {
-        group_files(&groups, controller, names).iter().filter_map(|file| number(file, "")).min()
+        limit_files(&groups, controller, names).iter().filter_map(|file| number(file, "")).min()
     };
     let memory = [
         number("/proc/meminfo", "MemTotal:").map(|kibibytes| kibibytes << 10),
-        of_groups("memory", ["memory.limit_in_bytes", "memory.max"]),
+        of_groups("memory", MEMORY),
         None,
     ];
     let threads = [
@@ -102,38 +102,4 @@ fn limits() -> Size {
     ];
     let files = [number("/proc/self/limits", "Max open files"), None, None];
     [memory, threads, files].map(|limits| limits.into_iter().flatten().min().unwrap_or(u64::MAX))
-}
-
-/// The files with a limit of these control groups, and of all groups above them. The names are those of the versions 1 and 2.
-fn group_files(groups: &str, controller: &str, [first, second]: [&str; 2]) -> Vec<String> {
-    let mut files = Vec::new();
-    for (controllers, group) in groups.lines().filter_map(|line| line.split_once(':')?.1.split_once(':')) {
-        let (mount, name) = match controllers {
-            "" => (Path::new("/sys/fs/cgroup").to_owned(), second),
-            _ if controllers == controller => (Path::new("/sys/fs/cgroup").join(controller), first),
-            _ => continue,
-        };
-        let folders = Path::new(group.trim_start_matches('/')).ancestors();
-        files.extend(folders.map(|folder| mount.join(folder).join(name).display().to_string()));
-    }
-    files
-}
-
-#[cfg(test)]
-mod tests {
-    use super::group_files;
-
-    #[test]
-    fn every_group_around_the_process_can_limit_it() {
-        let files = |groups| group_files(groups, "memory", ["old", "new"]);
-        assert_eq!(files("0::/\n"), ["/sys/fs/cgroup/new"]);
-        assert_eq!(
-            files("0::/ci.slice/job:1\n"),
-            ["/sys/fs/cgroup/ci.slice/job:1/new", "/sys/fs/cgroup/ci.slice/new", "/sys/fs/cgroup/new"]
-        );
-        assert_eq!(
-            files("5:pids:/other\n4:memory:/job\n"),
-            ["/sys/fs/cgroup/memory/job/old", "/sys/fs/cgroup/memory/old"]
-        );
-    }
 }
