@@ -34,6 +34,7 @@ mod fleet;
 mod former_names;
 mod formulas;
 mod generated_drills;
+mod generated_tables;
 mod help;
 mod header_reference;
 mod hunt;

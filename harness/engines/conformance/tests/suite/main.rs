@@ -9,4 +9,5 @@ mod panics_and_hangs;
 mod raft;
 mod restarts;
 mod soak;
+mod table;
 mod verdicts;
