@@ -18,7 +18,7 @@ use stormglass_threads::outside::thread_builder;
 use super::drawing::Variant;
 use super::form::Form;
 use super::ground::Ground;
-use super::situation::{Fact, Facts, facts, take_renames};
+use super::situation::{Fact, Facts, facts, resumes, take_renames};
 use crate::explain::single_check::{observe_single_check, run_single_check};
 use crate::identity::Identity;
 use crate::judging::JudgedRun;
@@ -128,7 +128,7 @@ fn run(ground: &Ground, trial: &Trial, copies: &mut Copies) -> Outcome {
     // Forms keep the premise of their own check only.
     let counts = |name: &str| name == check || [PANIC, HANG].contains(&name) && !ground.has_premise();
     match run.judged {
-        Ok(JudgedRun { run, verdicts, .. }) => {
+        Ok(JudgedRun { run, verdicts, outline, .. }) => {
             // An assertion at the end of a run may expect a system that has had its time to settle.
             let is_cut_off = plan.timeline.heal == plan.timeline.end
                 && ground.scenario().is_some_and(|it| !it.phases.settle.is_zero());
@@ -143,7 +143,8 @@ fn run(ground: &Ground, trial: &Trial, copies: &mut Copies) -> Outcome {
                 .filter(|it| it.violation().is_some_and(|it| counts(&it.check) && !is_unfair(it)));
             let violated = violated.min_by_key(|it| it.check() != check);
             outcome.symptom = violated.map(|it| Symptom::of(it, &run.figures));
-            outcome.ended = outcome.ended.max(violated.and_then(|it| it.violation()?.at).unwrap_or_default());
+            let violated_at = violated.and_then(|it| it.violation()?.at);
+            outcome.ended = outcome.ended.max(violated_at.unwrap_or_default());
             let is_open = |it: &Verdict| {
                 [check, PANIC, HANG, "limits"].contains(&it.check()) && !it.violation().is_some_and(is_unfair)
             };
@@ -153,6 +154,8 @@ fn run(ground: &Ground, trial: &Trial, copies: &mut Copies) -> Outcome {
                     && it.value > 0.0
             });
             outcome.facts.extend(has_judged.then_some(Fact::Judged));
+            let has_resumed = resumes(&run.injected_faults, &outline, violated_at);
+            outcome.facts.extend(has_resumed.then_some(Fact::Resumes));
         }
         Err(Panic { text, location }) => {
             let identity = Identity::new(&Violation::new(PANIC, text), ViolationDetails::of_panic(location));

@@ -40,6 +40,8 @@ pub(super) enum Fact {
     /// After the first fault began, an operation of this kind has succeeded. During a fault, no answer can be the correct one, so it then
     /// counts as soon as it is invoked.
     Follows(String),
+    /// After a fault had ended, and while none was active, an operation has got through.
+    Resumes,
 }
 
 pub(super) type Facts = SortedSet<Fact>;
@@ -51,7 +53,7 @@ pub(super) fn facts(
     last_election: Option<Time>,
 ) -> Facts {
     let mut facts = Facts::new();
-    let hits = Vec::from_iter(injected.iter().filter(|it| !it.on.is_empty() || !it.effect.is_none()));
+    let hits = hits(injected);
     for hit in &hits {
         let fault = &plan.faults[hit.fault];
         let kind = fault.inject.unlimited().kind();
@@ -62,20 +64,43 @@ pub(super) fn facts(
     let [first, last] = [hits.first(), hits.last()].map(|hit| hit.map_or(Time::MAX, |it| it.at));
     facts.extend(last_election.map(|_| Fact::Leader));
     facts.extend(last_election.filter(|&at| at > first).map(|_| Fact::NewLeader));
-    let is_disturbed = |at| hits.iter().any(|it| it.at <= at && it.until.is_none_or(|until| at <= until));
     let (mut before, mut after) = (Vec::new(), Vec::new());
     for operation in outline.operations() {
         let (at, is_ok) = (operation.invoked.at, operation.outcome.ok().is_some());
         if is_ok && at <= last && !before.contains(&operation.op) {
             before.push(operation.op);
         }
-        if at >= first && !after.contains(&operation.op) && (is_ok || is_disturbed(at)) {
+        if at >= first && !after.contains(&operation.op) && (is_ok || is_disturbed(&hits, at)) {
             after.push(operation.op);
         }
     }
     facts.extend(before.into_iter().map(|kind| Fact::Succeeds(kind.to_owned())));
     facts.extend(after.into_iter().map(|kind| Fact::Follows(kind.to_owned())));
     facts
+}
+
+/// Whether the run has the fact [`Fact::Resumes`]. An assertion of a client keeps its operation from succeeding, so the operation that
+/// was open at the `violation` counts too. In a run that passes, operations that never complete count unless others have failed.
+pub(super) fn resumes(injected: &[InjectedFault], outline: &Outline, violation: Option<Time>) -> bool {
+    let hits = hits(injected);
+    let is_calm_again =
+        |at| hits.iter().any(|it| it.until.is_some_and(|until| until < at)) && !is_disturbed(&hits, at);
+    let later = Vec::from_iter(outline.operations().iter().filter(|it| is_calm_again(it.invoked.at)));
+    later.iter().any(|it| it.outcome.ok().is_some())
+        || match violation {
+            Some(at) => {
+                later.iter().any(|it| it.invoked.at <= at && it.completed.is_none_or(|end| at <= end.at))
+            }
+            None => !later.is_empty() && later.iter().all(|it| it.completed.is_none()),
+        }
+}
+
+fn hits(injected: &[InjectedFault]) -> Vec<&InjectedFault> {
+    injected.iter().filter(|it| !it.on.is_empty() || !it.effect.is_none()).collect()
+}
+
+fn is_disturbed(hits: &[&InjectedFault], at: Time) -> bool {
+    hits.iter().any(|it| it.at <= at && it.until.is_none_or(|until| at <= until))
 }
 
 /// Takes the renames out of the points of a run, and adds their facts.
@@ -113,6 +138,7 @@ impl fmt::Display for Fact {
             Fact::Effect(kind) => write!(f, "`{kind}` had no effect"),
             Fact::NewLeader => f.write_str("no node became leader after the first fault"),
             Fact::Follows(kind) => write!(f, "no `{kind}` succeeded after the first fault"),
+            Fact::Resumes => f.write_str("no operation succeeded after a fault had ended"),
         }
     }
 }
