@@ -1,13 +1,20 @@
-//! A test that passes without having run all of its script says so.
+//! A test that passes without having run all of its script, or without having reached a host, says so.
 
 use std::process::Command;
 
 use tokio::task::{spawn, spawn_local};
 use tokio::time::sleep;
 
-use crate::support::{Issued, SECOND, with_server};
+use crate::support::{Issued, SECOND, ticket, with_server};
 
-/// The last test runs this one with each of its mistakes.
+fn printed_by(test: &str, mistake: &str) -> String {
+    let mut command = Command::new(std::env::current_exe().unwrap());
+    let output = command.args(["--exact", test]).env("MISTAKE", mistake).output().unwrap();
+    assert!(output.status.success(), "{output:?}");
+    String::from_utf8(output.stderr).unwrap()
+}
+
+/// The next test runs this one with each of its mistakes.
 #[test]
 fn example() {
     let (mut sim, mistake) = (with_server(false), std::env::var("MISTAKE").unwrap_or_default());
@@ -26,12 +33,7 @@ fn example() {
 
 #[test]
 fn only_a_script_that_leaves_something_undone_warns() {
-    let printed = |mistake: &str| {
-        let mut test = Command::new(std::env::current_exe().unwrap());
-        let output = test.args(["--exact", "warnings::example"]).env("MISTAKE", mistake).output().unwrap();
-        assert!(output.status.success(), "{output:?}");
-        String::from_utf8(output.stderr).unwrap()
-    };
+    let printed = |mistake| printed_by("warnings::example", mistake);
     for (mistake, warning) in
         [("task", "still running"), ("local", "still running"), ("wait", "has ended before its wait")]
     {
@@ -40,4 +42,27 @@ fn only_a_script_that_leaves_something_undone_warns() {
     }
     let careful = printed("");
     assert!(!careful.contains("warning"), "{careful}");
+}
+
+/// The next test runs this one with a wrong name and a wrong port.
+#[test]
+fn ignores_errors() {
+    let (mut sim, mistake) = (with_server(true), std::env::var("MISTAKE").unwrap_or_default());
+    sim.client(async move |_| {
+        match &mistake[..] {
+            "name" => drop(ticket("sever").await),
+            "port" => drop(tokio::time::timeout(SECOND, tokio::net::TcpStream::connect("server:7001")).await),
+            _ => drop(ticket("server").await),
+        }
+        Ok(())
+    });
+    sim.run();
+}
+
+#[test]
+fn only_a_client_that_reaches_no_host_warns() {
+    for (mistake, warns) in [("name", true), ("port", true), ("", false)] {
+        let printed = printed_by("warnings::ignores_errors", mistake);
+        assert_eq!(printed.contains("no host has answered a client"), warns, "{mistake}: {printed}");
+    }
 }

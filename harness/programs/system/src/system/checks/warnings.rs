@@ -26,6 +26,8 @@ pub(crate) struct Warnings {
     texts: BTreeSet<String>,
     /// Without clients, roles and health checks: whether no assertion has been evaluated either.
     lacks_judges: Option<bool>,
+    /// For a test in Rust that only its clients judge: whether a host has answered one of them.
+    is_answered: Option<bool>,
     set_up: Option<Time>,
     /// The items of `logs`, and whether a program has opened such a file.
     named_logs: BTreeMap<String, bool>,
@@ -50,6 +52,9 @@ impl Warnings {
                 && settings.test.as_ref().is_none_or(|test| test.monitors.is_empty())
                 && settings.groups.iter().all(|group| group.launch().health.is_none()))
             .then_some(true),
+            is_answered: (settings.client.is_some()
+                && settings.test.as_ref().is_some_and(|test| test.monitors.is_empty()))
+            .then_some(false),
             texts: settings
                 .set_up
                 .skips_commands
@@ -78,6 +83,8 @@ impl Warnings {
 
     pub(crate) fn finish(&mut self, world: &dyn View<impl CheckedSystem>) {
         self.is_finished = true;
+        let mut nodes = world.cluster().nodes().iter().filter_map(|&id| world.node(id));
+        self.is_answered = self.is_answered.map(|_| nodes.any(|node| node.host.has_answered));
         for &id in world.cluster().nodes() {
             match world.node(id) {
                 Some(node)
@@ -135,6 +142,10 @@ impl Warnings {
         if let Some(lacks_judges) = self.lacks_judges {
             let text = "only exits and ports were judged, and no data; add a client, health checks, assertions or test commands";
             Coverage::new(WARNED, (!lacks_judges).into(), lacks_judges.into()).add_to(text, &mut figures);
+        }
+        if let Some(is_answered) = self.is_answered {
+            let text = "no host has answered a client; check its name and port, let it listen at 0.0.0.0, and return errors from the client";
+            Coverage::new(WARNED, is_answered.into(), (!is_answered).into()).add_to(text, &mut figures);
         }
         for (log, &is_opened) in &self.named_logs {
             let text = format!("no program has opened a file that matches `{log}` in `logs`");

@@ -80,6 +80,8 @@ pub(crate) struct HostDriver {
     lag: Duration,
     /// Its container starts with this address in the next step.
     pub(crate) starts_at: Option<Ipv4Addr>,
+    /// Whether it has sent data to a client, or has acknowledged some.
+    pub(crate) has_answered: bool,
     pub(crate) faults: ActiveFaults,
     pub(crate) asserted: assertions::Reader,
     /// A command of the user who looks inside.

@@ -32,6 +32,8 @@ impl HostDriver {
                     self.sent = Sent::SinceStart;
                     ClusterState::of(cx).senders.insert(member.address);
                 }
+                self.has_answered |= (packet.has_data() || packet.is_acknowledgement())
+                    && member.layout.host_at(to).is_some_and(|host| host.node().is_none());
                 send(to, packet, member, cx);
             }
             _ if self.has_failed || self.shell.as_mut().is_some_and(|shell| shell.takes(&notice)) => {}
