@@ -1,12 +1,14 @@
 //! The minimized failures of real servers in `snapshots/servers`.
 
 use std::fs;
+use std::io::{Write, stdout};
 
 use tempfile::tempdir;
 
 use crate::installed::{read, run};
 
 pub(crate) const PLANS: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/../snapshots/servers");
+const TRUST_STORE: &str = "/etc/ssl/certs/java/cacerts";
 
 /// Replays a plan, which must violate its check. Returns its story, which must be short.
 #[track_caller]
@@ -68,10 +70,25 @@ fn every_plan_still_shows_its_failure() {
         entries.map(|entry| entry.unwrap().file_name().into_string().unwrap()).collect::<Vec<_>>()
     };
     for server in names("") {
-        names(&server)
-            .iter()
-            .for_each(|plan| drop(story(&format!("{server}/{}", plan.trim_end_matches(".toml")))));
+        for plan in names(&server) {
+            let name = format!("{server}/{}", plan.trim_end_matches(".toml"));
+            if lacks_its_trust_store(&name) {
+                // The harness would capture `println`.
+                writeln!(stdout(), "\nNOT CHECKED: {name}, which was saved with another {TRUST_STORE}.")
+                    .unwrap();
+            } else {
+                story(&name);
+            }
+        }
     }
+}
+
+/// Debian generates this file on each machine, and its content changes the run of a JVM that loads it.
+fn lacks_its_trust_store(name: &str) -> bool {
+    let plan = read(PLANS, &format!("{name}.toml"));
+    let Some(saved) = plan.lines().find(|line| line.contains(TRUST_STORE)) else { return false };
+    let store = fs::read(TRUST_STORE).unwrap_or_default();
+    !saved.contains(&format!("\"{} bytes,", store.len()))
 }
 
 #[test]
