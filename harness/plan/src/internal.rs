@@ -71,6 +71,9 @@ pub struct Diagnosis {
     pub needs: Needs,
     /// The entries of `[[known]]` that accept the violations of the run, as TOML.
     pub known: Vec<String>,
+    /// The same entries as YAML or Rust, if the user has a Compose file or a test with `Hosts` instead of a scenario.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub translated: Vec<String>,
 }
 
 /// A failure that needs more than its scenario promises.

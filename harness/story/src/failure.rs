@@ -142,7 +142,12 @@ pub fn failure_page(failure: &Failure<'_>) -> String {
     known.iter().for_each(|name| line(&mut page, "known", name.trim_start_matches("known ")));
     needs::text(report, shown).iter().for_each(|text| line(&mut page, "needs", text));
     if let Some(entries) = needs::known_entries(report) {
-        line(&mut page, "accept", "until it is fixed, add this to the end of the scenario:");
+        let place = match entries.chars().next() {
+            Some('[') => "the end of the scenario",
+            Some('-') => "the list `known` under `x-stormglass` in the Compose file",
+            _ => "the test",
+        };
+        line(&mut page, "accept", &format!("until it is fixed, add this to {place}:"));
         indent(&mut page, &entries);
     }
     names.legend().iter().filter(|_| !shown.verdict.is_ok()).for_each(|it| line(&mut page, "nodes", it));

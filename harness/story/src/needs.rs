@@ -83,5 +83,6 @@ pub(crate) fn text(report: &Report, shown: &Report) -> Option<String> {
 
 /// The entries of `[[known]]` that would accept the failure, if its scenario can list any.
 pub(crate) fn known_entries(report: &Report) -> Option<String> {
-    Diagnosis::of(&report.figures).map(|it| it.known.join("\n")).filter(|text| !text.is_empty())
+    let Diagnosis { known, translated, .. } = Diagnosis::of(&report.figures)?;
+    [translated, known].into_iter().find(|it| !it.is_empty()).map(|it| it.join("\n"))
 }

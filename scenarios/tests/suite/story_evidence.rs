@@ -65,6 +65,12 @@ fn options_and_known_failures_accept_ids_and_names() {
     }
     let json = output(&input("charged-twice.toml"), "run a.toml --no-shrink --format json", 1);
     check(&json, &["\"summary\":\"on n1,"], &[]);
+    // The printed entry would otherwise accept the same exit of any other service.
+    check(
+        &output(&input("charged-twice.toml"), "replay a.toml --seed 0", 1),
+        &["^on payments, "],
+        &[r"n\d+,"],
+    );
 }
 
 #[test]

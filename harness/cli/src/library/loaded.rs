@@ -158,6 +158,10 @@ impl Loaded {
         let faults = self.scenario.faults.iter().map(|fault| &fault.inject);
         let mut more = unreached_points(&*case, faults, self.scenario.seed_range());
         more.extend(case.warnings().iter().filter(|warning| !self.warnings.contains(warning)).cloned());
+        let Scenario { params, nemesis, faults, .. } = &self.scenario;
+        if params.contains_key("stack") && nemesis.is_none() && faults.is_empty() {
+            more.push("no storms run, because the scenario has no table [nemesis]".to_owned());
+        }
         warn_about(name, &more);
         Ok(case)
     }
@@ -166,9 +170,11 @@ impl Loaded {
     #[must_use]
     pub fn error(&self, problem: &Problem) -> UsageError {
         // The user has never seen the scenario that a Compose file becomes.
-        if let Some((file, key)) =
-            self.file().filter(|it| is_compose(it.as_ref())).zip(problem.path.strip_prefix("params.stack"))
-        {
+        let key = match problem.path.starts_with("known") {
+            true => Some(format!(".{}", problem.path)),
+            false => problem.path.strip_prefix("params.stack").map(str::to_owned),
+        };
+        if let Some((file, key)) = self.file().filter(|it| is_compose(it.as_ref())).zip(key) {
             return UsageError::new(format!(
                 "{file}: {}",
                 Problem { path: format!("x-stormglass{key}"), ..problem.clone() }

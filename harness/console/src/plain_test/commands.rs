@@ -17,7 +17,7 @@ use crate::replay::{self, Shown};
 use crate::single_run::SingleRun;
 use crate::{kept, plan_file, seeds};
 
-const USAGE: &str = "a test with `stormglass-sim` knows these commands, and one with `stormglass` knows all:
+const USAGE: &str = "the packages `stormglass-sim` and `stormglass-hosts` have only these commands, also when they are renamed to `stormglass`:
   replay PLAN|SCENARIO [--seed SEED] [--trace] [--shrink [--effort EFFORT]]
   keep PLAN|SCENARIO [--seed SEED] [--name NAME] [--effort EFFORT]
   keep --renew [FILE] [--effort EFFORT]

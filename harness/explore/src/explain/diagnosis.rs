@@ -4,7 +4,8 @@ use stormglass_core::verdict::Verdict;
 use stormglass_plan::hazard::Hazard;
 use stormglass_plan::internal::{Diagnosis, ViolationDetails};
 
-use super::known_entry;
+use super::known_entry::{self, Target};
+use crate::identity::accused;
 use crate::judging::needs::{GentlerRuns, Symptom};
 use crate::judging::outside::is_refusal;
 use crate::names::{ABORT, HANG, OUTSIDE};
@@ -31,15 +32,22 @@ pub(crate) fn add(trial: &Trial, report: &mut Report, can_list: bool) {
     }
     let mut runs = GentlerRuns::default();
     let mut needs_of = |verdict| runs.needs(trial, &Symptom::of(verdict, &report.figures));
-    let mut diagnosis = Diagnosis { needs: needs_of(&report.verdict), known: Vec::new() };
-    let checks =
-        if can_list && cfg!(feature = "command") { trial.setup.subject.checks() } else { Vec::new() };
+    let mut diagnosis =
+        Diagnosis { needs: needs_of(&report.verdict), known: Vec::new(), translated: Vec::new() };
+    let target = Target::of(&trial.plan);
+    let can_list = can_list && (cfg!(feature = "command") || target == Target::Test);
+    let checks = if can_list { trial.setup.subject.checks() } else { Vec::new() };
     for verdict in report.verdicts.iter().filter(|it| checks.iter().any(|check| check.name == it.check())) {
         let Some(violation) = verdict.violation() else { continue };
         let details = ViolationDetails::of(violation, &report.figures);
-        let entry = known_entry::text(violation, &details, &needs_of(verdict).hazards);
-        if !diagnosis.known.contains(&entry) {
-            diagnosis.known.push(entry);
+        // The name keeps the entry from accepting the same failure of another service.
+        let named = trial.host_names().verdict(verdict);
+        let named = named.violation().filter(|_| accused(violation, &details).len() == 1);
+        let needs = needs_of(verdict).hazards;
+        let entry = |target| known_entry::text(named.unwrap_or(violation), &details, &needs, target);
+        if !diagnosis.known.contains(&entry(Target::Scenario)) {
+            diagnosis.known.push(entry(Target::Scenario));
+            diagnosis.translated.extend((target != Target::Scenario).then(|| entry(target)));
         }
     }
     diagnosis.add_to(&mut report.figures);

@@ -5,6 +5,7 @@
 use stormglass_core::verdict::Violation;
 use stormglass_plan::hazard::Hazard;
 use stormglass_plan::internal::{ViolationDetails, secrets};
+use stormglass_plan::plan::OpenPlan;
 use stormglass_subject::internal::log_lines::stable_words;
 use toml::Value;
 
@@ -13,8 +14,34 @@ use crate::prepare::WHOLE_MESSAGE;
 /// A pattern ends after this many characters of its line, so that its automaton stays small.
 const LONGEST: usize = 240;
 
-/// The entry as TOML, without a newline at the end.
-pub(super) fn text(violation: &Violation, details: &ViolationDetails, needs: &[Hazard]) -> String {
+/// The kind of file into which the user pastes an entry.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(super) enum Target {
+    Scenario,
+    ComposeFile,
+    /// A test with `Hosts`.
+    Test,
+}
+
+impl Target {
+    pub(super) fn of(plan: &OpenPlan) -> Target {
+        match plan.system == "programs" {
+            true if plan.params.contains_key("test") => Target::Test,
+            true if plan.scenario.starts_with("compose/") && plan.params.contains_key("stack") => {
+                Target::ComposeFile
+            }
+            _ => Target::Scenario,
+        }
+    }
+}
+
+/// The entry, without a newline at the end.
+pub(super) fn text(
+    violation: &Violation,
+    details: &ViolationDetails,
+    needs: &[Hazard],
+    target: Target,
+) -> String {
     let keys = [
         ("check", Some(Value::from(&violation.check[..]))),
         ("pattern", Some(pattern(violation, details).into())),
@@ -22,8 +49,24 @@ pub(super) fn text(violation: &Violation, details: &ViolationDetails, needs: &[H
         ("needs", Value::try_from(needs).ok().filter(|_| !needs.is_empty())),
         ("link", Some("where this bug is described".into())),
     ];
-    let lines = keys.into_iter().filter_map(|(key, value)| Some(format!("\n{key} = {}", value?)));
-    std::iter::once("[[known]]".to_owned()).chain(lines).collect()
+    let line = |(key, value): (&str, Option<Value>)| match target {
+        Target::ComposeFile => Some(format!("{key}: {}", yaml(&value?))),
+        _ => Some(format!("{key} = {}", value?)),
+    };
+    let lines = Vec::from_iter(keys.into_iter().filter_map(line));
+    match target {
+        Target::Scenario => format!("[[known]]\n{}", lines.join("\n")),
+        Target::ComposeFile => format!("- {}", lines.join("\n  ")),
+        Target::Test => format!("sim.known(r##\"\n  {}\n\"##);", lines.join("\n  ")),
+    }
+}
+
+/// Compose would take a single `$` for the start of a variable. A list of plain words is the same in TOML and YAML.
+fn yaml(value: &Value) -> String {
+    match value {
+        Value::String(text) => format!("'{}'", text.replace('\'', "''").replace('$', "$$")),
+        other => other.to_string(),
+    }
 }
 
 fn pattern(violation: &Violation, details: &ViolationDetails) -> String {
@@ -90,7 +133,11 @@ fn with_any_numbers(line: &str, rule: &str) -> String {
         if has_words && has_digit(word) && !is_term {
             let is_list;
             (length, is_list) = values_at(rest);
-            pattern.push_str(if is_list { r"[\w.]+(, [\w.]+)*" } else { any_like(&rest[..length]) });
+            pattern.push_str(&if is_list {
+                r"[\w.]+(, [\w.]+)*".to_owned()
+            } else {
+                any_like(&rest[..length])
+            });
         } else if first.is_ascii_control() {
             pattern.push_str(&format!(r"\x{:02x}", u32::from(first)));
         } else {
@@ -115,13 +162,13 @@ fn values_at(text: &str) -> (usize, bool) {
     (length, is_list)
 }
 
-fn any_like(value: &str) -> &'static str {
-    let is_number = |text: &str| text.bytes().all(|it| it.is_ascii_digit());
-    match value.split_at(1) {
-        _ if is_number(value) => r"\d+",
-        ("n", number) if is_number(number) => r"n\d+",
-        _ => r"[\w.]+",
-    }
+/// A name with a short number, such as `web2`, keeps its letters. Hexadecimal letters can be part of an id.
+fn any_like(value: &str) -> String {
+    let stem = value.trim_end_matches(|it: char| it.is_ascii_digit());
+    let is_name = value.len() - stem.len() <= 2
+        && stem.bytes().all(|it| it.is_ascii_lowercase())
+        && !stem.bytes().all(|it| it.is_ascii_hexdigit());
+    if stem.is_empty() || stem == "n" || is_name { format!(r"{stem}\d+") } else { r"[\w.]+".to_owned() }
 }
 
 fn has_digit(word: &str) -> bool {

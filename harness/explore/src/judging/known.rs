@@ -111,11 +111,9 @@ fn explanations(trial: &Trial, verdicts: &[Verdict], figures: &[Figure]) -> Vec<
                 && (known.place.is_none() || known.place == details.place)
                 && (message().any(&known.matches)
                     || known.spans_lines
-                        && (known.matches)(&format!(
-                            "{}\n{}",
-                            violation.summary,
-                            violation.evidence.join("\n")
-                        ))
+                        && forms().any(|it| {
+                            (known.matches)(&format!("{}\n{}", it.summary, it.evidence.join("\n")))
+                        })
                     || log
                         .iter()
                         .filter(counts)

@@ -17,7 +17,7 @@ use stormglass_linearizability::{Model, linearizable};
 use stormglass_plan::internal::script;
 use stormglass_plan::kind::Kind;
 use stormglass_plan::nemesis::{Nemesis, Profile};
-use stormglass_plan::scenario::{Expect, Scenario};
+use stormglass_plan::scenario::{Expect, KnownFailure, Scenario};
 use stormglass_plan::workload::{Operations, Workload};
 use stormglass_sim::sim::{Round, Value};
 
@@ -218,6 +218,25 @@ impl<O: Value + Operations, R: Value> Hosts<O, R> {
     pub fn expect_violation(&mut self, check: &str) {
         let expect = Expect::ViolatedBy(vec![check.to_owned()]);
         self.scenario(|it| it.expect(expect));
+    }
+
+    /// Accepts a bug that you cannot fix yet, so that the test still fails for any other one. `entry` has the keys of a table `[[known]]` of a scenario, in
+    /// TOML. The report of a failure prints this call.
+    ///
+    /// # Panics
+    /// If `entry` is no such table.
+    #[track_caller]
+    pub fn known(&mut self, entry: &str) {
+        let entry: KnownFailure = match toml::from_str(entry) {
+            Ok(entry) => entry,
+            Err(error) => panic!("the known failure cannot be read: {error}"),
+        };
+        self.scenario(|scenario| {
+            // A scenario that cannot be opened is reported when it runs.
+            let Ok(mut open) = scenario.open() else { return scenario };
+            open.known.push(entry);
+            open.into()
+        });
     }
 
     /// Changes anything else, such as the seeds, the network, or faults at fixed times: `sim.scenario(|it| it.seeds(1000))`.

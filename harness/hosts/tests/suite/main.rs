@@ -8,6 +8,8 @@
 )]
 
 mod checks;
+mod kept;
+mod known;
 mod mistakes;
 mod scripts;
 mod support;

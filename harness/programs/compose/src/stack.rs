@@ -7,6 +7,7 @@ use serde_json::Value as Json;
 use stormglass_files::Diagnostics;
 use stormglass_files::internal::variables::Form;
 use stormglass_plan::problem::Problem;
+use stormglass_plan::scenario::KnownFailure;
 use toml::{Table, Value as Toml};
 
 use crate::node::{Node, Result, Value, portable};
@@ -15,7 +16,7 @@ use crate::service::set;
 use crate::{openapi, variables};
 
 const KEY: &str = "x-stormglass";
-const KEYS: [&str; 12] = [
+const KEYS: [&str; 13] = [
     "test",
     "openapi",
     "entries",
@@ -23,6 +24,7 @@ const KEYS: [&str; 12] = [
     "headers",
     "databases",
     "objectives",
+    "known",
     "interval",
     "timeout",
     "outage",
@@ -81,7 +83,7 @@ pub(crate) fn table(
     let mut table = Table::new();
     for (key, value) in project.root.entries_of(KEY)?.iter().filter(|(_, value)| !value.is_null()) {
         match key.name() {
-            "openapi" | "test" => {}
+            "openapi" | "test" | "known" => {}
             "databases" => {
                 let convert =
                     |(name, it): &(Node, Node)| Ok((group_of(name.name()), converted("", it, group_of)?));
@@ -125,6 +127,23 @@ pub(crate) fn table(
         set(&mut table, "left-out", Some(left_out).filter(|it| !it.is_empty()));
     }
     Ok(table)
+}
+
+/// The entries of `[[known]]`.
+pub(crate) fn known(project: &Project) -> Result<Vec<Table>> {
+    let entry = |item: &Node| {
+        let field = |(key, value): &(Node, Node)| {
+            let value: Toml = match key.name() {
+                "needs" => value.items()?.iter().map(Node::text).collect::<Result<Vec<_>>>()?.into(),
+                _ => value.text()?.into(),
+            };
+            Ok((key.name().to_owned(), value))
+        };
+        let table = item.entries()?.iter().map(field).collect::<Result<Table>>()?;
+        table.clone().try_into::<KnownFailure>().map_err(|error| item.error(error.message()))?;
+        Ok(table)
+    };
+    project.root.get(KEY).map_or(Ok(&[][..]), |it| it.items_of("known"))?.iter().map(entry).collect()
 }
 
 /// Shows a problem of the table in `x-stormglass`; `None` if it is about something else.

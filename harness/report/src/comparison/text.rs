@@ -1,5 +1,7 @@
 //! A comparison for the terminal.
 
+use stormglass_explore::internal::HostNames;
+
 use super::Comparison;
 use super::tables::{self, Table};
 use crate::table::filled_columns;
@@ -45,7 +47,8 @@ impl Comparison {
         for variant in &self.variants {
             parts.extend(variant.warning().map(|warning| format!("warning: {}: {warning}", variant.label)));
             for (report, replay) in variant.failures() {
-                parts.push(format!("{}: {}\n replay   {replay}", variant.label, report.verdict));
+                let verdict = HostNames::of(report).verdict(&report.verdict);
+                parts.push(format!("{}: {verdict}\n replay   {replay}", variant.label));
             }
         }
         parts.join("\n\n")

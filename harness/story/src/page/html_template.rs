@@ -184,7 +184,7 @@ fn facts(failure: &Failure<'_>) -> Html {
         each(crate::needs::text(failure.report, shown), |text| html!("<dt>needs</dt><dd>{}</dd>", text)),
         each(known_entries(failure.report), |text| html!(
             "<dt>accept</dt><dd><code>{}</code> {}</dd>",
-            each(text.lines(), |it| html!("{}<br>", it)),
+            each(text.lines(), |it| html!("{}<br>", it.replace("  ", "\u{a0}\u{a0}"))),
             copy(&text)
         ))
     );

@@ -94,6 +94,35 @@ fn the_figures_follow_from_the_faults_whatever_the_number_of_jobs() {
 
 #[test]
 #[ignore = "runs many real processes: just servers-test"]
+fn the_printed_entry_accepts_one_failure_in_a_compose_file() {
+    let (folder, line) = (stack(), "run compose.yaml --set seeds=1 --set stack.tries=0 --no-shrink");
+    write(&folder, ".env", "BUG=no-drain");
+    let report = run(&folder, line, 1);
+    let entries = report.split("in the Compose file:\n").skip(1).flat_map(|rest| {
+        rest.lines().take_while(|it| it.starts_with("          ")).map(|it| format!("{it}\n"))
+    });
+    let known = format!("{COMPOSE}  known:\n{}", String::from_iter(entries));
+    write(&folder, "compose.yaml", &known);
+    assert!(run(&folder, line, 0).contains("OCCURRED"), "{known}");
+    write(&folder, "compose.yaml", &known.replace("^front", "^store"));
+    run(&folder, line, 1);
+    for (right, wrong, message) in [
+        ("link:", "lnk:", "unknown field `lnk`"),
+        ("stops-gracefully", "stops", "x-stormglass.known[0].check"),
+        ("'^", "'(^", "x-stormglass.known[0].pattern"),
+    ] {
+        write(&folder, "compose.yaml", &known.replace(right, wrong));
+        let error = run(&folder, line, 2);
+        assert!(error.contains(message), "{error}");
+    }
+    write(&folder, "compose.yaml", COMPOSE);
+    write(&folder, ".env", "");
+    write(&folder, "own.toml", "name = 'own'\nabout = 'Calm.'\nextends = 'compose.yaml'\n[stack]\ntries = 0");
+    assert!(run(&folder, "run own.toml", 0).contains("no storms run"));
+}
+
+#[test]
+#[ignore = "runs many real processes: just servers-test"]
 fn each_mistake_violates_its_check_without_an_assertion() {
     let folder = stack();
     for (bug, check, line) in [

@@ -1,0 +1,46 @@
+//! A test can accept one known bug.
+
+use std::env;
+use std::process::Command;
+
+use stormglass::plan::nemesis::Profile;
+
+use crate::support::{SECOND, stormglass, ticket, with_server};
+
+/// With `MESSAGE`, its client panics.
+#[test]
+#[ignore = "the next test runs it"]
+fn example() {
+    let (mut sim, message) = (with_server(true), env::var("MESSAGE").unwrap_or_default());
+    sim.client(async move |_| {
+        assert!(ticket("server").await? != 3 || message.is_empty(), "{message}");
+        Ok(())
+    });
+    sim.faults(Profile::Calm);
+    sim.recovers_within(SECOND * 2);
+    sim.scenario(|mut it| {
+        it.phases.chaos = stormglass::prelude::Duration::from_secs(1);
+        it
+    });
+    env::var("KNOWN").iter().for_each(|entry| sim.known(entry));
+    sim.run();
+}
+
+#[test]
+#[ignore = "takes many runs: just long-test"]
+fn long_the_printed_call_accepts_one_panic_and_no_other() {
+    let run = |message: &str, known: Option<&str>, passes: bool| {
+        let mut test = Command::new(env::current_exe().unwrap());
+        test.args(["--exact", "known::example", "--ignored"]).env("MESSAGE", message);
+        let output = test.envs(known.map(|entry| ("KNOWN", entry))).output().unwrap();
+        let text = String::from_utf8([output.stderr, output.stdout].concat()).unwrap();
+        assert_eq!(output.status.success(), passes, "{text}");
+        text
+    };
+    let report = run("too many tickets", None, false);
+    let entry = report.split("sim.known(r##\"").nth(1).and_then(|it| it.split("\"##);").next());
+    let accepted = run("too many tickets", Some(entry.expect(&report)), true);
+    assert!(accepted.contains("known failure 1"), "{accepted}");
+    assert!(run("another bug", entry, false).contains("another bug"));
+    assert!(run("", Some("check = 'no-panics'"), false).contains("missing field `pattern`"));
+}
