@@ -1,6 +1,7 @@
 //! The keys of a group that place it in the network: its networks with their aliases, and its settings of TCP and of lookups.
 
 use std::cmp::Reverse;
+use std::collections::BTreeSet;
 use std::net::Ipv4Addr;
 
 use toml::{Table, Value};
@@ -99,7 +100,11 @@ fn networks(service: &Node, project: &Project, notes: &mut Notes) -> Result<Vec<
         let priority = attachment.get("gw_priority").map_or(Ok(0), |it| {
             it.name().parse::<i64>().map_err(|_| it.error("this must be a whole number"))
         })?;
-        let aliases = attachment.items_of("aliases")?.iter().map(Node::text).collect::<Result<Vec<_>>>()?;
+        let mut aliases =
+            attachment.items_of("aliases")?.iter().map(Node::text).collect::<Result<Vec<_>>>()?;
+        // Several files can add the same alias.
+        let mut seen = BTreeSet::new();
+        aliases.retain(|&alias| seen.insert(alias));
         all.push((Reverse(priority), network.flag_of("internal")?, name, aliases));
     }
     all.sort();
