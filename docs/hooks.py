@@ -78,6 +78,7 @@ def on_page_markdown(text, page, **_):
         frame = r'<iframe src="pages/\2" title="\2" style="width: 100%; height: 85vh; border: 1px solid gray"></iframe>'
         text = PAGE.sub(rf"\g<0>\n\n{frame}\n\n[Open this page alone](pages/\2)", text)
     text = re.sub(r"^```rust\S*\n(.*?)^```$", without_hidden_lines, text, flags=re.M | re.S)
+    text = re.sub(r"^```yaml steps$", "```yaml", text, flags=re.M)
     return re.sub(r"^(```\w+) (?:file|in)=(\S+)$", r'\1 title="\2"', text, flags=re.M)
 
 
