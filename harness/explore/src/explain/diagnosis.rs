@@ -34,7 +34,7 @@ pub(crate) fn add(trial: &Trial, report: &mut Report, can_list: bool) {
     let mut needs_of = |verdict| runs.needs(trial, &Symptom::of(verdict, &report.figures));
     let mut diagnosis =
         Diagnosis { needs: needs_of(&report.verdict), known: Vec::new(), translated: Vec::new() };
-    let target = Target::of(&trial.plan);
+    let target = Target::of(trial);
     let can_list = can_list && (cfg!(feature = "command") || target == Target::Test);
     let checks = if can_list { trial.setup.subject.checks() } else { Vec::new() };
     for verdict in report.verdicts.iter().filter(|it| checks.iter().any(|check| check.name == it.check())) {

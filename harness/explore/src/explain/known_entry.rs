@@ -5,11 +5,10 @@
 use stormglass_core::verdict::Violation;
 use stormglass_plan::hazard::Hazard;
 use stormglass_plan::internal::{ViolationDetails, secrets};
-use stormglass_plan::plan::OpenPlan;
 use stormglass_subject::internal::log_lines::stable_words;
 use toml::Value;
 
-use crate::prepare::WHOLE_MESSAGE;
+use crate::prepare::{Trial, WHOLE_MESSAGE};
 
 /// A pattern ends after this many characters of its line, so that its automaton stays small.
 const LONGEST: usize = 240;
@@ -24,8 +23,9 @@ pub(super) enum Target {
 }
 
 impl Target {
-    pub(super) fn of(plan: &OpenPlan) -> Target {
-        match plan.system == "programs" {
+    pub(super) fn of(trial: &Trial) -> Target {
+        let plan = &trial.plan;
+        match trial.system.facts().has_operating_system {
             true if plan.params.contains_key("test") => Target::Test,
             true if plan.scenario.starts_with("compose/") && plan.params.contains_key("stack") => {
                 Target::ComposeFile
