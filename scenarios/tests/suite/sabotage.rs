@@ -145,7 +145,11 @@ impl Bench {
             };
             let is_right = match sabotage {
                 "healthy" => {
-                    outcome == Outcome::Ok || outcome == Outcome::Unknown && chosen.iter().any(|it| it.thin)
+                    // A lost message can move the role after the last request has begun. No request then shows the end of that failover.
+                    let moves_late = pair.iter().any(|it| *it == "lossy")
+                        && claims.contains("without a fault; clients not served again");
+                    let is_thin = moves_late || chosen.iter().any(|it| it.thin);
+                    outcome == Outcome::Ok || outcome == Outcome::Unknown && is_thin
                 }
                 // A store that is still empty has nothing to forget.
                 "forgets" if claims.contains("without an earlier write") => true,
