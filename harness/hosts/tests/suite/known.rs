@@ -13,7 +13,9 @@ use crate::support::{SECOND, stormglass, ticket, with_server};
 fn example() {
     let (mut sim, message) = (with_server(true), env::var("MESSAGE").unwrap_or_default());
     sim.client(async move |_| {
-        assert!(ticket("server").await? != 3 || message.is_empty(), "{message}");
+        let ticket = ticket("server").await?;
+        assert!(ticket != 3 || message.is_empty(), "{message}");
+        assert!(ticket != 6 || env::var("LATER").is_err(), "a later bug");
         Ok(())
     });
     sim.faults(Profile::Calm);
@@ -41,6 +43,16 @@ fn long_the_printed_call_accepts_one_panic_and_no_other() {
     let entry = report.split("sim.known(r##\"").nth(1).and_then(|it| it.split("\"##);").next());
     let accepted = run("too many tickets", Some(entry.expect(&report)), true);
     assert!(accepted.contains("known failure 1"), "{accepted}");
+    let mut later = Command::new(env::current_exe().unwrap());
+    later.args(["--exact", "known::example", "--ignored"]);
+    let later = later
+        .envs([("MESSAGE", "too many tickets"), ("KNOWN", entry.unwrap()), ("LATER", "1")])
+        .output()
+        .unwrap();
+    assert!(
+        !later.status.success() && String::from_utf8_lossy(&later.stdout).contains("a later bug"),
+        "{later:?}"
+    );
     assert!(run("another bug", entry, false).contains("another bug"));
     assert!(run("", Some("check = 'no-panics'"), false).contains("missing field `pattern`"));
 }

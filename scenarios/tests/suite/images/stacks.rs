@@ -115,6 +115,9 @@ fn the_printed_entry_accepts_one_failure_in_a_compose_file() {
         let error = run(&folder, line, 2);
         assert!(error.contains(message), "{error}");
     }
+    let worker = "services:\n  worker: { image: 'python:3-slim', restart: always, command: [python3, -S, -c, 'import time; time.sleep(8); dict()[0]'] }\n";
+    write(&folder, "compose.yaml", &known.replacen("services:\n", worker, 1));
+    assert!(run(&folder, line, 2).contains("no known failure can accept that"));
     write(&folder, "compose.yaml", COMPOSE);
     write(&folder, ".env", "");
     write(&folder, "own.toml", "name = 'own'\nabout = 'Calm.'\nextends = 'compose.yaml'\n[stack]\ntries = 0");

@@ -12,7 +12,7 @@ use super::system::CheckedSystem;
 use crate::system::host::event::{Event, Failure};
 use crate::system::settings::test::{EventCheck, TestCode};
 
-const NO_PANICS: &str = "no-panics";
+pub(super) const NO_PANICS: &str = "no-panics";
 
 pub(crate) fn monitors<S: CheckedSystem>(test: &TestCode) -> Vec<Box<dyn Monitor<S>>> {
     let own = test.monitors.iter().map(|check| Box::new(Asserting(check.clone(), 0)) as _);

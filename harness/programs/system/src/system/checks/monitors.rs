@@ -55,8 +55,16 @@ pub(super) const NO_FORBIDDEN_LINES: &str = "no-forbidden-lines";
 pub(super) const COMMANDS_SUCCEED: &str = "commands-succeed";
 const READABLE_ANSWERS: &str = "readable-answers";
 /// The checks that judge each event alone.
-pub(crate) const CONTINUING: &[&str] =
-    &[KEEPS_RUNNING, NO_FORBIDDEN_LINES, READABLE_ANSWERS, COMMANDS_SUCCEED, assertions::CHECK, stops::CHECK];
+pub(crate) const CONTINUING: &[&str] = &[
+    KEEPS_RUNNING,
+    NO_FORBIDDEN_LINES,
+    READABLE_ANSWERS,
+    COMMANDS_SUCCEED,
+    assertions::CHECK,
+    stops::CHECK,
+    closures::NO_PANICS,
+    stack::OBJECTIVES,
+];
 
 /// The monitors that have something to judge with these settings; all of them without settings.
 pub(crate) fn of<S: CheckedSystem>(settings: &Arc<SystemSettings>) -> Vec<Box<dyn Monitor<S>>> {

@@ -46,6 +46,8 @@ struct StackCheck {
     is_open: bool,
 }
 
+pub(super) const OBJECTIVES: &str = check::OBJECTIVES;
+
 /// Counts the requests, and collects the warnings.
 #[derive(Clone, Default)]
 pub(super) struct StackFigures(Vec<Figure>);

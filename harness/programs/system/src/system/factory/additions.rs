@@ -27,6 +27,13 @@ pub(super) fn add_users(
     }
     // If the first start has a violation, the runs report that.
     let has_started = rehearsed.is_some();
+    if !has_started && !scenario.known.is_empty() {
+        return Err(Problem::new(
+            "known",
+            "the stack fails without any fault, so its users and its suite cannot run, and no known failure can accept that",
+        )
+        .help("`--set known=[]` shows the failure; fix it, or leave that service out"));
+    }
     let rehearsed = rehearsed.unwrap_or_default();
     if !rehearsed.has_users() && has_started && !written.objectives.is_empty() {
         return Err(Problem::new(

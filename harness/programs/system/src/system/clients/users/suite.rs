@@ -258,8 +258,9 @@ fn culprit(pass: &Pass, step: &Step<'_>) -> (String, String) {
     match pass.failed_tests().next() {
         Some((name, _)) => (format!("`{name}`"), format!("`{name}` gets a wrong result")),
         None => {
-            let line =
-                pass.complaints().into_iter().find(|line| line.contains("FAIL") || line.contains("not ok"));
+            let lines = pass.complaints();
+            let is_result = |line: &&String| line.contains("FAIL") || line.contains("not ok");
+            let line = lines.iter().find(is_result).or(lines.last()).cloned();
             (
                 of_suite(),
                 format!("the suite gets a wrong result ({})", stable_words(&line.unwrap_or_default())),
