@@ -1,5 +1,8 @@
 //! The Rust blocks of the manual are the tests of this crate.
 
+// Other blocks have labels such as `file=PATH`, which the tests of the manual's commands read.
+#![allow(rustdoc::invalid_codeblock_attributes)]
+
 #[cfg(doctest)]
 mod guides {
     #[doc = include_str!("guides/first-test.md")]
