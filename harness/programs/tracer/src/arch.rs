@@ -1,5 +1,6 @@
 //! Everything that depends on x86-64. A port to another processor replaces this module.
 
+mod child;
 mod code;
 mod debugging;
 mod effects;
@@ -11,6 +12,7 @@ mod processor;
 mod registers;
 mod signal_frame;
 
+pub(crate) use child::run_in_child;
 pub(crate) use code::{AFTER_REAL_CALL, CALL_AND_BREAK, FUNCTIONS, REAL_CALL, code};
 pub(crate) use debugging::{BREAK, Frame, after_special, from_gdb, to_gdb};
 #[doc(hidden)]

@@ -157,12 +157,9 @@ fn execute(files: [&File; 3], program: &Program<'_>) -> Result<Pid, Error> {
         127
     }
     let mut stack = vec![0_u128; 4096];
-    let flags = libc::CLONE_VM | libc::CLONE_VFORK | libc::SIGCHLD;
-    // SAFETY: the child runs on its own aligned stack of 64 KiB, which outlives it. It only makes system calls: it takes no lock,
-    // does not allocate and does not panic.
-    let pid =
-        unsafe { libc::clone(start, stack.as_mut_ptr_range().end.cast(), flags, (&raw mut child).cast()) };
-    let pid = Pid::from_raw(Errno::result(pid).map_err(|errno| Error::Other("start a process", errno))?);
+    // SAFETY: the child only makes system calls, for which a stack of 64 KiB is enough.
+    let pid = unsafe { arch::run_in_child(start, (&raw mut child).cast(), &mut stack) };
+    let pid = pid.map_err(|errno| Error::Other("start a process", errno))?;
     match child.error {
         None => Ok(pid),
         Some(error) => {
