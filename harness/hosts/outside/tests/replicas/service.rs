@@ -18,14 +18,10 @@ pub async fn serve(backup: Option<&'static str>) -> std::io::Result<()> {
     let (http, gives_up) = (client(), std::env::var("BUG").is_ok_and(|it| it == "gives-up"));
     let write = async move |Path(number): Path<u64>| {
         LARGEST.fetch_max(number, SeqCst);
-        match backup {
-            Some(backup)
-                if http.put(format!("http://{backup}/{number}")).send().await.is_err() && !gives_up =>
-            {
-                StatusCode::BAD_GATEWAY
-            }
-            _ => StatusCode::OK,
-        }
+        let Some(backup) = backup else { return StatusCode::OK };
+        let answer = http.put(format!("http://{backup}/{number}")).send().await;
+        let copied = answer.is_ok_and(|it| it.status().is_success());
+        if copied || gives_up { StatusCode::OK } else { StatusCode::BAD_GATEWAY }
     };
     let routes = axum::Router::new()
         .route("/{number}", put(write))
