@@ -15,6 +15,8 @@ ROUNDS = 3
 PERIODS = {30: 100, 300: 10}
 # The default number of seeds of a test.
 SEEDS = 32
+# A failure that was minimized to one or two faults, or was found with so few.
+FEW_FAULTS = r"^ *shrunk [^\n]*(?:faults → [12]|, [12] faults?),"
 
 
 def copy(folder: Path) -> Path:
@@ -38,9 +40,9 @@ def test(crate: Path) -> None:
     run("cargo test", crate)
     run("cargo nextest run", crate)
     find("the order is lost", run("BUG=lazy-commit cargo test --test published postgres", crate, fails=True))
-    find("faults → [12],", run("BUG=gives-up cargo nextest run --test replicas", crate, fails=True))
+    find(FEW_FAULTS, run("BUG=gives-up cargo nextest run --test replicas", crate, fails=True))
     story = run("BUG=gives-up cargo test --test replicas", crate, fails=True)
-    find(r"the write of \d+ is lost.*faults → [12],", story)
+    find(r"the write of \d+ is lost.*" + FEW_FAULTS, story)
     run("BUG=gives-up " + find(r"^ keep +([^\n]+)", story), crate)
     service = crate / "tests/replicas/service.rs"
     service.write_text(service.read_text("utf-8").replace("from_secs(1)", "from_millis(900)"), "utf-8")
