@@ -55,6 +55,7 @@ done
 
 SERVERS = ["zookeeper", "etcd", "consul nats", "postgres redis-sentinel", "stack", "haproxy nginx keepalived dns"]
 REPEATS = ["storm python node", "redis-sentinel", "etcd-crashes", "etcd"]
+ORDERS = ["correct dual-write", "no-idempotency-key no-timeout no-reconnect", "early-ack no-drain stale-cache"]
 FLAVOURS = ["state-machine async blocking tutorial", "tokio program"]
 
 
@@ -101,8 +102,8 @@ def steps(seeds: str, drills: range) -> list[Step]:
         Step("slurm", "just fleet-slurm"),
         Step("compose/reading", "just compose-test"),
         Step("compose/outages", "just outages-test"),
-        Step("compose/orders-tests", "just orders"),
-        Step("compose/orders-commands", "just orders driven.toml"),
+        *parts("orders-tests", "ORDERS_VERSIONS='{}' just orders", ORDERS),
+        *parts("orders-commands", "ORDERS_VERSIONS='{}' just orders driven.toml", ORDERS),
         Step("small/light", "just light-test --newest"),
         Step("small/hosts", "just hosts-test"),
         Step("small/linking", "just linking-test"),
