@@ -62,7 +62,7 @@ impl AlertCheck {
         folder: &Path,
         read: impl FnOnce(&Path) -> std::io::Result<String>,
     ) -> Result<Option<AlertCheck>, Problem> {
-        let Some(alerts) = scenario.open()?.alerts else { return Ok(None) };
+        let Some(alerts) = scenario.alerts.clone() else { return Ok(None) };
         let interval = alerts.interval.unwrap_or(DEFAULT_INTERVAL);
         validate(&alerts, interval, scenario)?;
         let file = folder.join(&alerts.rules);

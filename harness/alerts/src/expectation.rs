@@ -195,8 +195,14 @@ mod tests {
         let (ms, time) = (Duration::from_millis, |millis| Time::ZERO + Duration::from_millis(millis));
         let alert = r#"Down{instance="$instance"}"#.to_owned();
         let fires = vec![OpenExpectedAlert::new(alert, OpenKind::Crash, ms(3_000))];
-        let alerts =
-            Alerts { rules: String::new(), interval: None, resolve_within: ms(2_000), fires: Vec::new() };
+        let alerts = Alerts {
+            rules: String::new(),
+            interval: None,
+            resolve_within: ms(2_000),
+            fires: Vec::new(),
+            resolves: Vec::new(),
+            quiet: Vec::new(),
+        };
         let mut alerts = OpenAlerts::from(alerts);
         alerts.fires = fires;
         let incidents = crashes.iter().map(|&(at, until)| {

@@ -50,7 +50,7 @@ pub(crate) fn scrape(
     rules: &Rules,
 ) -> Result<(SeriesSet, Vec<Incident>), Problem> {
     let targets = targets(plan);
-    let kind = |fault: &InjectedFault| plan.faults[fault.fault].inject.open().kind();
+    let kind = |fault: &InjectedFault| plan.faults[fault.fault].inject.kind();
     let mut series = SeriesSet::default();
     for at in times(interval, plan.timeline.end) {
         simulation.run_until(at);

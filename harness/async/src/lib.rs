@@ -109,14 +109,12 @@ mod race;
 mod journal;
 pub mod records;
 mod blocking;
-mod compat;
 #[doc(hidden)]
 pub mod internal;
 
 #[doc(hidden)]
 pub use blocking::Progress;
 pub use blocking::{Cursor, File, Io, blocking};
-pub use compat::root::*;
 pub use context::AsyncContext;
 pub use journal::Journal;
 pub use process::AsyncProcess;

@@ -100,7 +100,15 @@ fn second(n: u64) -> Time {
 }
 
 fn world<S: System<Op = Nothing>>(system: S, seed: u64, faults: Vec<Fault>) -> World<S> {
-    let planned = |(id, inject)| PlannedFault { id, at: second(1), until: second(2), operations: 0, inject };
+    let planned = |(id, inject)| PlannedFault {
+        id,
+        at: second(1),
+        until: second(2),
+        after: None,
+        ends_after: None,
+        operations: 0,
+        inject,
+    };
     let plan = Plan {
         timeline: Timeline {
             warm_up: second(1),

@@ -71,11 +71,9 @@ pub mod span;
 mod special;
 #[doc(hidden)]
 pub mod internal;
-mod compat;
 
 pub use bounds::{BoundScope, Bounds, within_bounds};
 pub use cluster_events::{Cause, ClusterEvents, Down, FaultSpan, Leadership, LeadershipChange};
-pub use compat::root::*;
 pub use demand::GapEnd;
 pub use distribution::Distribution;
 pub use failover::{Failover, Rto};

@@ -245,5 +245,3 @@ pub fn total_latency(copy: Stage, consensus: Stage, balance: Stage) -> Duration 
 #[cfg(test)]
 #[path = "model_tests.rs"]
 mod tests;
-
-pub use crate::compat::model::*;

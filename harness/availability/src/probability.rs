@@ -6,8 +6,6 @@
 use std::fmt;
 use std::str::FromStr;
 
-pub use crate::compat::probability::*;
-
 /// An invalid argument of a model. The message says what is valid.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct InvalidInput(String);

@@ -14,8 +14,6 @@ use super::model::{Structure, steady};
 use super::probability::{InvalidInput, Probability};
 use super::span::Span;
 
-pub use crate::compat::renewal::*;
-
 /// An exponentially distributed time.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Exponential {

@@ -49,12 +49,10 @@ mod command_line;
 pub mod plain_test;
 #[doc(hidden)]
 pub mod internal;
-mod compat;
 
 use stormglass_console::{files, html_page, output, plan_file, progress, stop};
 
 pub use app::App;
-pub use compat::root::*;
 pub use library::Library;
 pub use reserved_stdout::ReservedStdout;
 pub use stormglass_console::watchdog::start_watchdog;

@@ -6,8 +6,6 @@
 use crate::behaviours::Behaviours;
 use crate::time::{Skew, Time};
 
-pub use crate::compat::clock::*;
-
 /// What every wall clock shows when a run begins. It is far from zero, so that a clock can be behind true time.
 pub const EPOCH: Time = Time::from_nanos(1_600_000_000_000_000_000);
 

@@ -86,8 +86,15 @@ mod tests {
     fn counts_are_read_back_from_their_figures() {
         let mut figures = vec![Figure::count("lost writes", 1.0)];
         Coverage::new("region losses", 5, 1).judged_at_most(3).add_to("rto", &mut figures);
-        let read: Vec<_> = figures.iter().map(|it| (Coverage::in_figure(&it.name), it.value)).collect();
-        let count = |counted, value| (Some(("rto", "region losses", counted)), value);
-        assert_eq!(read, [(None, 1.0), count(Counted::Judged, 3.0), count(Counted::Excused, 3.0)]);
+        let read: Vec<_> = figures.iter().map(|it| (it.key(), it.value)).collect();
+        let count = |counted, value| (Key::Cases { check: "rto", of: "region losses", counted }, value);
+        assert_eq!(
+            read,
+            [
+                (Key::Measurement("lost writes"), 1.0),
+                count(Counted::Judged, 3.0),
+                count(Counted::Excused, 3.0)
+            ]
+        );
     }
 }

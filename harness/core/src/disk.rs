@@ -95,7 +95,6 @@ mod syncs;
 
 use crate::behaviours::Behaviours;
 
-pub use crate::compat::disk::*;
 #[cfg(test)]
 mod model_tests;
 #[cfg(test)]

@@ -161,8 +161,6 @@ mod schema;
 pub mod internal;
 mod compat;
 
-pub use compat::words;
-
 /// Everything that a typical system needs: `use stormglass_core::prelude::*;`.
 pub mod prelude {
     pub use crate::bug::Bug;

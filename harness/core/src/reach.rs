@@ -185,13 +185,13 @@ mod tests {
         let fired = ["on", "off", "other"].map(|name| reach.visit(name, Time::from_nanos(10), &draws(0)));
         assert_eq!(fired, [true, false, false]);
         let figures = reach.figures();
-        let read: Vec<_> = figures.iter().map(|it| (Reach::in_figure(&it.name).unwrap(), it.value)).collect();
+        let read: Vec<_> = figures.iter().map(|it| (it.key(), it.value)).collect();
         let expected = [
-            ((Subject::Condition, "a: b judged"), 0.0),
-            ((Subject::Condition, "once"), 1.0),
-            ((Subject::Point, "on"), 1.0),
-            ((Subject::Point, "off"), 0.0),
-            ((Subject::UnlistedPoint, "other"), 0.0),
+            (Key::Reached(Subject::Condition, "a: b judged"), 0.0),
+            (Key::Reached(Subject::Condition, "once"), 1.0),
+            (Key::Reached(Subject::Point, "on"), 1.0),
+            (Key::Reached(Subject::Point, "off"), 0.0),
+            (Key::Reached(Subject::UnlistedPoint, "other"), 0.0),
         ];
         assert_eq!(read, expected);
     }

@@ -8,8 +8,6 @@ use serde::{Deserialize, Serialize};
 use crate::history::OperationId;
 use crate::time::Time;
 
-pub use crate::compat::verdict::*;
-
 /// The result of a check. Only `Ok` is a pass.
 #[must_use = "an ignored verdict hides a bug"]
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]

@@ -229,7 +229,6 @@ impl Subject for AvailabilityModel {
     }
 
     fn case(&self, scenario: &Scenario) -> Result<Box<dyn Case>, Problem> {
-        let scenario = scenario.open()?;
         let settings: Settings = settings("params", &scenario.params)?;
         let bug = match scenario.bug.as_deref() {
             None => None,

@@ -88,7 +88,7 @@ impl Trial {
 
     /// Judges a run of `original`, which this trial [describes](Trial::as_run).
     pub(crate) fn judge(&self, mut run: FinishedRun, original: &Trial) -> JudgedRun {
-        let plan = &*self.closed;
+        let plan = &*self.plan;
         if let Some(limit) = reported_limit(run.digest, &run.verdicts) {
             // Other checks would accuse the system for the missing rest of the run.
             let measures = self.setup.measures.then(|| Err(limit.clone()));
@@ -192,7 +192,7 @@ impl Trial {
         let is_wanted = self.is_enabled(RECOVERS.name) || self.is_enabled(EVERY_KIND);
         let has_requests = || self.setup.subject.judges().contains(&VACUITY);
         let streams = (is_wanted && has_requests())
-            .then(|| Streams::of(&*self.setup.subject, &*self.system, &self.closed, run, outline))?;
+            .then(|| Streams::of(&*self.setup.subject, &*self.system, &self.plan, run, outline))?;
         for verdict in streams.verdicts(outline) {
             // A loss of data can excuse only a violation.
             let is_moot = run.beyond_budget.is_some() && verdict.violation().is_none();
@@ -208,9 +208,9 @@ impl Trial {
     }
 
     fn missing_writes<'r>(&'r self, run: &'r FinishedRun, outline: &'r Outline) -> MissingWrites<'r> {
-        let is_meant = || self.system.holds_after_loss(&self.closed, run, AVAILABILITY.name);
+        let is_meant = || self.system.holds_after_loss(&self.plan, run, AVAILABILITY.name);
         let destroyed = run.beyond_budget.as_ref().filter(|_| !is_meant()).map(|beyond| beyond.at);
-        MissingWrites { subject: &*self.setup.subject, plan: &self.closed, run, outline, destroyed }
+        MissingWrites { subject: &*self.setup.subject, plan: &self.plan, run, outline, destroyed }
     }
 
     /// Removes the violations that a loss of data beyond the budget explains. Returns a description of the first one, and all of them.
@@ -221,7 +221,7 @@ impl Trial {
         verdicts: &mut Vec<Verdict>,
     ) -> (Option<String>, Vec<Verdict>) {
         let Some(beyond) = &run.beyond_budget else { return (None, Vec::new()) };
-        let is_promised = |check: &str| self.system.holds_after_loss(&self.closed, run, check);
+        let is_promised = |check: &str| self.system.holds_after_loss(&self.plan, run, check);
         let when_intact = || {
             let intact = original
                 .with_plan(Arc::new(expected_loss::intact(&original.plan)))

@@ -41,14 +41,10 @@ pub mod availability_model;
 mod unreached_points;
 #[doc(hidden)]
 pub mod internal;
-mod compat;
 
 #[cfg(feature = "command")]
 pub use availability_model::AvailabilityModel;
 pub use case::Case;
-#[cfg(feature = "command")]
-pub use compat::renewals;
-pub use compat::{clusters, judge, root::*, shrunk, vigil};
 pub use explain::minimized::Minimized;
 pub use explain::recording::Recording;
 pub use explain::timeline::{LastSteps, milestones};

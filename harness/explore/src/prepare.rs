@@ -18,10 +18,11 @@ mod trial;
 mod watch;
 mod written;
 
+use std::borrow::Cow;
 use std::sync::{Arc, OnceLock};
 
 use stormglass_core::random::Seed;
-use stormglass_plan::configure::system_settings;
+
 use stormglass_plan::plan::{OpenPlan, Plan};
 use stormglass_plan::problem::Problem;
 use stormglass_plan::scenario::{OpenScenario, Scenario};
@@ -56,18 +57,18 @@ pub(crate) struct Prepared {
 #[derive(Clone, Copy)]
 pub struct Plans<'p>(pub(crate) &'p Prepared);
 
-/// Where the plan of a seed comes from. Each is also kept in the closed form that the traits of systems take.
+/// Where the plan of a seed comes from.
 #[derive(Clone)]
 pub(crate) enum PlanSource {
     /// Drawn from this scenario for each seed.
-    Scenario(Arc<OpenScenario>, Arc<Scenario>),
+    Scenario(Arc<Scenario>),
     /// Always this plan, whatever the seed.
-    Plan(Arc<OpenPlan>, Arc<Plan>),
+    Plan(Arc<Plan>),
 }
 
 impl PlanSource {
     pub(crate) fn of(scenario: OpenScenario) -> PlanSource {
-        PlanSource::Scenario(Arc::new(scenario.clone()), Arc::new(scenario.into()))
+        PlanSource::Scenario(Arc::new(scenario))
     }
 }
 
@@ -75,62 +76,32 @@ impl Prepared {
     /// The plan of a seed, and the system with the settings of that plan.
     pub(crate) fn draw(&self, source: &PlanSource, seed: Seed) -> Result<Trial, Problem> {
         let (setup, mut system) = (self.setup.clone(), self.system.clone());
-        let (scenario, mut closed) = match source {
-            PlanSource::Scenario(scenario, closed) => (scenario, closed.clone()),
-            PlanSource::Plan(plan, closed) => {
-                return Ok(Trial {
-                    setup,
-                    system,
-                    plan: plan.clone(),
-                    closed: closed.clone(),
-                    modes: Default::default(),
-                    contrast: None,
-                    watch: None,
-                });
+        let mut modes = modes::DrawnModes::default();
+        let mut scenario = match source {
+            PlanSource::Scenario(scenario) => Cow::Borrowed(&**scenario),
+            PlanSource::Plan(plan) => {
+                return Ok(Trial { setup, system, plan: plan.clone(), modes, contrast: None, watch: None });
             }
         };
 
         // Modes are drawn first, because what else can be drawn depends on their settings.
-        let mut modes = modes::DrawnModes::default();
+        let has_changes = !scenario.changes.steps.is_empty();
         if !scenario.modes.is_empty() {
-            let mut with_modes = OpenScenario::clone(scenario);
+            let scenario = scenario.to_mut();
             if setup.engine.is_some() {
-                with_modes
-                    .modes
-                    .values_mut()
-                    .for_each(|modes| modes.retain(|_, mode| mode.change.is_empty()));
+                scenario.modes.values_mut().for_each(|modes| modes.retain(|_, mode| mode.change.is_empty()));
             }
-            modes = modes::DrawnModes::draw(&mut with_modes, seed, system.facts());
-            closed = Arc::new(with_modes.into());
-            system = setup
-                .subject
-                .configure(&closed.params, closed.bug.as_deref())
-                .map_err(|it| modes.blame(it, seed))?;
+            modes = modes::DrawnModes::draw(scenario, seed, system.facts());
+            system = setup.subject.configure(scenario.configuration()).map_err(|it| modes.blame(it, seed))?;
         }
 
-        let drawn = system.draw(&closed, seed)?;
-        system.check_cluster(&drawn).map_err(|it| modes.blame(it, seed))?;
-        let mut plan = drawn.open()?;
-        if plan.params != system_settings::<toml::Table>(&closed.params)? || !plan.changes.versions.is_empty()
-        {
-            system = setup.subject.configure(&drawn.params, drawn.bug.as_deref())?;
+        let mut plan = system.draw(&scenario, seed)?;
+        system.check_cluster(&plan).map_err(|it| modes.blame(it, seed))?;
+        if plan.configuration() != scenario.configuration() {
+            system = setup.subject.configure(plan.configuration())?;
         }
-
-        // With the drawn settings, or on this engine, some of what was drawn may not exist.
-        let closed = if support::leave_out_absent(&mut plan, scenario, &*system, &setup) {
-            plan.clone().into()
-        } else {
-            drawn
-        };
-        Ok(Trial {
-            setup,
-            system,
-            plan: Arc::new(plan),
-            closed: Arc::new(closed),
-            modes,
-            contrast: None,
-            watch: None,
-        })
+        support::leave_out_absent(&mut plan, has_changes, &*system, &setup);
+        Ok(Trial { setup, system, plan: Arc::new(plan), modes, contrast: None, watch: None })
     }
 
     /// The same trial, or an error if the engine cannot run its plan.

@@ -1,16 +1,13 @@
 //! The result of one seed. It is small, so that the results of a million seeds fit into memory.
 
-use std::collections::BTreeMap;
-
 use stormglass_availability::Measured;
 use stormglass_core::figure::Figure;
 use stormglass_core::random::Seed;
 use stormglass_core::time::Time;
 use stormglass_core::trace::Trace;
 use stormglass_core::verdict::{Undecided, Verdict, Violation};
-use stormglass_plan::effect::{Effects, from_closed};
-use stormglass_plan::engine::{Digest, Effect, Stats};
-use stormglass_plan::kind::Kind;
+use stormglass_plan::effect::Effects;
+use stormglass_plan::engine::{Digest, Stats};
 
 /// The check of alerting rules, which `stormglass-alerts` adds to a case.
 pub const ALERTS: &str = "alerts";
@@ -40,8 +37,8 @@ pub struct Report {
     pub invoked: usize,
     /// How many of them completed ok.
     pub succeeded: usize,
-    /// What faults did, by kind: how many began, and their total effect. [`Report::all_effects`] also has the newer kinds.
-    pub effects: BTreeMap<Kind, (u64, Effect)>,
+    /// What faults did, by kind: how many began, and their total effect.
+    pub effects: Effects,
     /// The availability, or why it could not be measured. Only for a case that [measures](crate::Case::measuring) it.
     pub availability: Option<Box<Result<Measured, Undecided>>>,
     /// What the system and its monitors measured, what the bounds of the scenario judged, and the [counts](stormglass_core::coverage) of each check.
@@ -61,12 +58,6 @@ pub struct Report {
 }
 
 impl Report {
-    /// What faults did, by kind.
-    #[must_use]
-    pub fn all_effects(&self) -> Effects {
-        from_closed(&self.effects, &mut self.figures.iter().map(|figure| (&figure.name[..], figure.value)))
-    }
-
     /// The report of a run that ended without a result, such as one that panicked.
     pub fn without_result(seed: Seed, violation: Violation) -> Report {
         let verdict = Verdict::from(violation);
@@ -78,7 +69,7 @@ impl Report {
             stats: Stats::default(),
             invoked: 0,
             succeeded: 0,
-            effects: BTreeMap::new(),
+            effects: Effects::new(),
             availability: None,
             figures: Vec::new(),
             common_figures: Vec::new(),

@@ -46,13 +46,13 @@ pub(crate) fn run(
     tracing: Tracing,
     probe: Probe,
 ) -> (FinishedRun, Traced, Option<Arc<OpenPlan>>) {
-    let Trial { setup, system, closed, .. } = trial;
+    let Trial { setup, system, plan, .. } = trial;
     let watch = || watchdog::watch(trial);
     let (mut events, mut scripted, mut story) = (Vec::new(), None, Vec::new());
     let run = match &setup.engine {
         Some(engine) => {
             let _watched = watch();
-            let mut run = system.run_probed_on(engine.name, closed, tracing, probe);
+            let mut run = system.run_probed_on(engine.name, plan, tracing, probe);
             events = take_events(&mut run);
             run
         }
@@ -95,7 +95,7 @@ pub(crate) fn run(
 /// The trial that [describes](Trial::as_run) the run of this one. With a script, that takes a run.
 pub(crate) fn described(trial: &Trial) -> Cow<'_, Trial> {
     let scripted = || {
-        let mut simulation = catch_panic(|| trial.system.start(&trial.closed, Tracing::Off)).ok()?;
+        let mut simulation = catch_panic(|| trial.system.start(&trial.plan, Tracing::Off)).ok()?;
         let _watched = watchdog::watch(trial);
         drop(catch_panic(|| simulation.run_until(Time::MAX)));
         simulation.scripted_plan()
@@ -107,7 +107,7 @@ pub(crate) fn described(trial: &Trial) -> Cow<'_, Trial> {
 
 /// Starts a simulation in the kernel that the caller steps through.
 pub(crate) fn start(trial: &Trial, tracing: Tracing) -> Box<dyn Simulation> {
-    fresh_thread::start(&trial.system, &trial.closed, tracing)
+    fresh_thread::start(&trial.system, &trial.plan, tracing)
 }
 
 /// The trace of a run in the kernel, up to its panic.

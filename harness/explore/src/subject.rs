@@ -15,14 +15,13 @@ use stormglass_plan::configure::SettingsSchema;
 use stormglass_plan::problem::Problem;
 use stormglass_plan::scenario::{Expect, Scenario};
 use stormglass_plan::workload::Operations;
+use stormglass_subject::SystemUnderTest;
 use stormglass_subject::{AnySystem, CheckInfo, Migrations};
 
 use crate::case::Case;
 use crate::prepare::{Prepared, Saved};
 use crate::real_files::RealFiles;
 use crate::run::panics::catch_panic;
-
-pub use crate::compat::subject::*;
 
 /// When a panic happened that belongs to no run.
 const PREPARING: &str = "before the first run";

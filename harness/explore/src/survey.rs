@@ -101,7 +101,7 @@ impl Prepared {
     }
 
     fn calm_trial(&self) -> Option<Trial> {
-        let PlanSource::Scenario(scenario, _) = &self.source else { return None };
+        let PlanSource::Scenario(scenario) = &self.source else { return None };
         Round::without_tries(self, scenario, 0).ok().map(|(round, _)| round.calm)
     }
 

@@ -37,8 +37,7 @@ impl Case for Prepared {
         if diagnosis::is_due(report)
             && let Ok(trial) = self.counted_trial(report.seed)
         {
-            let can_list =
-                matches!(&self.source, PlanSource::Scenario(scenario, _) if scenario.expect.is_ok());
+            let can_list = matches!(&self.source, PlanSource::Scenario(scenario) if scenario.expect.is_ok());
             self.on_own_thread(|| diagnosis::add(&trial, report, can_list));
         }
     }
@@ -133,7 +132,7 @@ impl Case for Prepared {
     fn walk(&self, seed: Seed) -> Result<Box<dyn Walk>, Problem> {
         self.setup.needs_kernel("stepped through")?;
         let trial = self.counted_trial(seed)?;
-        Ok(Box::new(Walker::new(trial.system, trial.closed)?))
+        Ok(Box::new(Walker::new(trial.system, trial.plan)?))
     }
 
     fn record(&self, seed: Seed) -> Result<Recording, Problem> {

@@ -20,7 +20,7 @@ pub fn unreached_points<'f>(
     faults: impl IntoIterator<Item = &'f Fault>,
     seeds: Range<u64>,
 ) -> Vec<String> {
-    let faults: Vec<OpenFault> = faults.into_iter().map(Fault::open).collect();
+    let faults: Vec<&Fault> = faults.into_iter().collect();
     let awaited = faults.iter().filter_map(|fault| match fault.unlimited() {
         OpenFault::Hold(Hold { until: Release::Point(point), .. }) => Some(point.as_str()),
         _ => None,

@@ -12,7 +12,6 @@ use stormglass_core::op::kv::{KvOp, KvRet};
 use stormglass_core::prelude::*;
 use stormglass_explore::{Case, Registry, SystemUnderTest, audited, traced, watchdog};
 use stormglass_plan::engine::Tracing;
-use stormglass_plan::scenario::Scenario;
 use stormglass_threads::{REFUSED, allow};
 
 #[derive(Clone, Default, Serialize, Deserialize)]
@@ -147,8 +146,10 @@ fault = [{ at = "3s", lasts = "1s", inject.crash = { target = ["n2"], unsynced =
 "#;
 
 fn case(script: &str) -> Box<dyn Case> {
-    let scenario =
-        toml::from_str::<Scenario>(&SCENARIO.replace("SCRIPT", script)).unwrap().param("script", script);
+    let scenario = stormglass_files::Source::new("a.toml", SCENARIO.replace("SCRIPT", script))
+        .scenario(&["scripted"])
+        .unwrap()
+        .param("script", script);
     let registry = Registry::new().with(SystemUnderTest::<Scripted>::unjudged());
     registry.get("scripted").unwrap().case(&scenario).unwrap()
 }

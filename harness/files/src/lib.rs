@@ -35,7 +35,7 @@
 //! # Reading order
 //!
 //! - A text, and the errors in it: [`source`], [`diagnostic`].
-//! - What is read and written: [`scenario_file`], [`composed`], [`overrides`], [`plan_file`].
+//! - What is read and written: [`scenario_file`], [`composed`], [`overrides`], [`plan_file`], [`migrate`].
 //! - What files may contain: [`programs`], [`schema`], [`parameters`], [`settings`], [`draft`].
 //!
 //! Only [`Source::open`](source::Source::open), [`memory`] and references to variables access files. This crate does no work per seed, so it is compiled without optimisation.
@@ -66,6 +66,7 @@ pub mod settings;
 #[cfg(feature = "scenarios")]
 pub mod draft;
 pub mod memory;
+pub mod migrate;
 #[cfg(feature = "programs")]
 #[doc(hidden)]
 pub mod internal;

@@ -4,7 +4,7 @@
 
 use serde_json::Value;
 
-use stormglass_plan::kind::{Kind, OpenKind};
+use stormglass_plan::kind::OpenKind;
 
 use crate::schema;
 
@@ -35,12 +35,6 @@ pub struct Unit {
     pub meaning: String,
     /// Examples of values, as in files.
     pub examples: Vec<String>,
-}
-
-/// As [`of_kind`], for the closed enum.
-#[must_use]
-pub fn of_fault(kind: Kind) -> Vec<Parameter> {
-    of_kind(kind.open())
 }
 
 /// The parameters of a kind of fault, ordered by name.
@@ -172,7 +166,7 @@ mod tests {
         }
         let read = |text: &str| toml::from_str::<File>(text).unwrap().inject;
         let short = read(r#"inject = { crash = { target = "one" } }"#);
-        let unsynced = of_fault(Kind::Crash)
+        let unsynced = of_kind(OpenKind::Crash)
             .into_iter()
             .find_map(|parameter| parameter.default.filter(|_| parameter.name == "unsynced"))
             .unwrap();

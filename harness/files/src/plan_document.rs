@@ -8,7 +8,7 @@ use stormglass_availability::Bounds;
 use stormglass_core::cluster::Cluster;
 use stormglass_core::id::ClientId;
 use stormglass_core::random::{Ratio, Seed};
-use stormglass_core::time::{Duration, Time};
+use stormglass_core::time::Time;
 use stormglass_plan::boot::Boot;
 use stormglass_plan::change::Changes;
 use stormglass_plan::operation::Op;
@@ -109,33 +109,39 @@ impl OperationLine {
 
 impl PlanDocument {
     /// The plan that the file describes. Its operations have no type yet.
-    pub(crate) fn into_plan(self) -> Result<OpenPlan, Problem> {
-        let mut it = Plan::quiet(&self.system, self.cluster, Duration::ZERO, self.seed).open()?;
-        it.changes = Changes::read(&present([("change", self.change), ("versions", self.versions)]))?;
-        it.format = self.format;
-        it.scenario = self.scenario;
-        it.boot = self.boot;
-        it.bug = self.bug;
-        it.engine = self.engine;
-        it.params = self.params;
-        it.buggify = self.buggify;
-        it.quiet_end = self.quiet_end;
-        it.topology = self.topology;
-        it.outages = self.outages;
-        it.timeline = self.timeline;
-        it.network = self.network;
-        it.disk = self.disk;
-        it.wire = self.wire;
-        it.budget = self.budget;
-        it.availability = self.availability;
-        it.checks = self.checks;
-        it.expect = self.expect;
-        it.limits = self.limits;
-        it.order = self.order;
-        it.faults = self.faults;
-        it.names = self.names;
-        it.script = self.script;
-        self.operations.into_iter().for_each(|line| line.add_to(&mut it));
-        Ok(it)
+    pub(crate) fn into_plan(self) -> Result<Plan, Problem> {
+        let mut plan = Plan {
+            format: self.format,
+            scenario: self.scenario,
+            system: self.system,
+            bug: self.bug,
+            engine: self.engine,
+            seed: self.seed,
+            boot: self.boot,
+            params: self.params,
+            buggify: self.buggify,
+            quiet_end: self.quiet_end,
+            changes: Changes::read(&present([("change", self.change), ("versions", self.versions)]))?,
+            cluster: self.cluster,
+            topology: self.topology,
+            timeline: self.timeline,
+            network: self.network,
+            disk: self.disk,
+            wire: self.wire,
+            budget: self.budget,
+            availability: self.availability,
+            outages: self.outages,
+            checks: self.checks,
+            expect: self.expect,
+            limits: self.limits,
+            faults: self.faults,
+            order: self.order,
+            names: self.names,
+            script: self.script,
+            operations: Vec::new(),
+            waits: BTreeMap::new(),
+        };
+        self.operations.into_iter().for_each(|line| line.add_to(&mut plan));
+        Ok(plan)
     }
 }

@@ -47,7 +47,6 @@ impl std::error::Error for SavePlanError {}
 /// # Errors
 /// If TOML cannot represent an operation, such as a unit struct.
 pub fn to_toml(plan: &Plan) -> Result<String, SavePlanError> {
-    let plan = plan.open().map_err(|problem| SavePlanError(problem.to_string()))?;
     let OpenPlan {
         format,
         scenario,
@@ -76,7 +75,7 @@ pub fn to_toml(plan: &Plan) -> Result<String, SavePlanError> {
         order,
         names,
         ..
-    } = &plan;
+    } = plan;
     let mut text = HEADER.to_owned();
     line(&mut text, "format", format)?;
     line(&mut text, "scenario", scenario)?;
@@ -150,7 +149,7 @@ pub fn to_toml(plan: &Plan) -> Result<String, SavePlanError> {
         line(&mut text, "names", names)?;
     }
     list(&mut text, "faults", faults)?;
-    list(&mut text, "operations", &OperationLine::all_of(&plan))?;
+    list(&mut text, "operations", &OperationLine::all_of(plan))?;
     Ok(text)
 }
 
@@ -260,8 +259,8 @@ impl Source {
     /// As [`Source::plan`].
     pub fn plan_with(&self, systems: &[&str], typed: &ReadOp<'_>) -> Result<Plan, Diagnostics> {
         self.plan_head(systems)?;
-        let plan = self.parse::<PlanDocument>()?.into_plan();
-        let mut plan = Plan::from(plan.map_err(|problem| self.diagnose(&problem))?);
+        let mut plan =
+            self.parse::<PlanDocument>()?.into_plan().map_err(|problem| self.diagnose(&problem))?;
         #[cfg(feature = "programs")]
         if program_tables::is_named(&plan.system) {
             variables::resolve(&mut plan.params).map_err(|problem| self.diagnose(&problem))?;

@@ -49,7 +49,7 @@ use std::net::{IpAddr, Ipv4Addr};
 use serde::Deserialize;
 use stormglass_core::id::NodeId;
 use stormglass_core::time::Duration;
-use stormglass_plan::configure::system_settings;
+use stormglass_plan::configure::settings;
 use stormglass_plan::problem::Problem;
 
 pub use change::{Change, Version, last_change};
@@ -152,7 +152,7 @@ impl Settings {
     /// # Errors
     /// The first setting that is unknown, invalid or without effect.
     pub fn read(params: &toml::Table) -> Result<Settings, Problem> {
-        let read: Settings = system_settings(params)?;
+        let read: Settings = settings("params", params)?;
         tables::check_groups(&read.program)?;
         hosts::check(&read.program)?;
         containers::check(&read.program)?;

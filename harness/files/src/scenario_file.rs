@@ -31,9 +31,7 @@ impl Source {
         let counts_nodes = cluster.is_some_and(|cluster| cluster.get_ref().get("nodes").is_some());
         let document =
             Document::deserialize(Deserializer::from(document)).map_err(|error| self.parse_error(&error))?;
-        // A closed scenario that was serialized has some settings in `params`, which this round trip moves to their fields.
-        let scenario = document.into_scenario().and_then(|scenario| Scenario::from(scenario).open());
-        let mut scenario = scenario.map_err(|problem| self.diagnose(&problem))?;
+        let mut scenario = document.into_scenario().map_err(|problem| self.diagnose(&problem))?;
         // Without these tables, the name can be that of a user's own system.
         if programs::is_named(&scenario.system)
             && programs::TABLES.iter().any(|&table| scenario.params.contains_key(table))
@@ -45,7 +43,7 @@ impl Source {
         problems.extend(self.redundant_members(&scenario)?);
         self.check(&problems)?;
         self.check(memory::available().and_then(|memory| scenario.exceeds_memory(memory)).as_slice())?;
-        Ok(scenario.into())
+        Ok(scenario)
     }
 
     /// Numbers of nodes and clients that contradict the topology although they are the default numbers. The scenario does not show whether the

@@ -5,6 +5,7 @@
 use serde::{Deserialize, Deserializer, Serializer, de, ser};
 use stormglass_plan::scenario::Scenario;
 
+use crate::document::Document;
 use crate::internal::variables;
 use crate::program_tables;
 
@@ -19,7 +20,8 @@ pub fn write(scenario: &Scenario) -> Result<String, toml::ser::Error> {
 
 #[inline(never)]
 fn read(text: &str) -> Result<Scenario, toml::de::Error> {
-    let mut scenario: Scenario = toml::from_str(text)?;
+    let mut scenario =
+        toml::from_str::<Document>(text)?.into_scenario().map_err(<toml::de::Error as de::Error>::custom)?;
     if program_tables::is_named(&scenario.system) {
         variables::resolve(&mut scenario.params).map_err(<toml::de::Error as de::Error>::custom)?;
         if let Some(difference) = variables::differences(&scenario.params).first() {

@@ -100,7 +100,6 @@ pub mod status;
 pub mod metrics;
 pub mod schedulers;
 mod error;
-mod compat;
 
 pub use error::FleetError;
 pub use folder::Folder;

@@ -114,9 +114,7 @@ mod read;
 mod format;
 pub mod initial;
 mod printable;
-mod compat;
 
-pub use compat::{mistake, root::*};
 pub use format::{Format, Loaded};
 pub use order::{Doubt, Order};
 pub use parse_error::{ParseError, Position, ReadError};

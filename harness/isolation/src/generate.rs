@@ -12,8 +12,6 @@ use stormglass_core::op::txn::{ListOp, Reads, RegisterOp, Txn};
 use stormglass_core::random::{Draws, Ratio};
 use stormglass_core::time::Time;
 
-pub use crate::compat::generate::*;
-
 /// The result of a read, which also determines the kind of object: a list or a register.
 pub trait Value: Clone + PartialEq + Debug {
     /// One step of a transaction.

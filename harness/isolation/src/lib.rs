@@ -61,11 +61,9 @@ mod anomaly;
 mod level;
 mod analysis;
 mod explain;
-mod compat;
 
 pub use analysis::{Analysis, Finding, Undecided};
 pub use anomaly::{Anomaly, Class, OrderSource};
-pub use compat::root::*;
 pub use judge::{Transactions, analyse, analyse_with, isolated};
 pub use level::{Level, UnknownLevel};
 pub use options::{Options, Unwritten};

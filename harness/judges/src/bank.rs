@@ -11,8 +11,6 @@ use stormglass_core::verdict::Verdict;
 
 use super::finding::{Finding, first_few, verdict};
 
-pub use crate::compat::bank::*;
-
 /// An account and its balance.
 type Balance = (u64, Option<i64>);
 

@@ -15,8 +15,6 @@ use stormglass_core::verdict::Verdict;
 use super::finding::{Finding, verdict};
 use super::registers::{KvHistory, Writers, stored};
 
-pub use crate::compat::durability::*;
-
 /// The verdict, and the number of kept and lost writes per durability level.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct DurabilityReport<L> {

@@ -30,7 +30,6 @@ pub mod long_fork;
 pub mod locks;
 pub mod balance;
 mod vacuity;
-mod compat;
 
 pub use stormglass_linearizability::sequential;
 pub use vacuity::vacuity;

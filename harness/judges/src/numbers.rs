@@ -9,8 +9,6 @@ use stormglass_core::verdict::Verdict;
 
 use super::finding::{Finding, moments, verdict};
 
-pub use crate::compat::numbers::*;
-
 /// Which operations must return growing numbers.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum GrowingWithin {

@@ -7,6 +7,5 @@ mod full;
 mod replicas;
 mod last;
 
-pub use crate::compat::sets::*;
 pub use full::{SetGuarantee, SetReport, set_full};
 pub use last::{LastReadReport, set};

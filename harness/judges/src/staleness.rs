@@ -10,8 +10,6 @@ use stormglass_core::verdict::Verdict;
 use super::finding::{Finding, verdict};
 use super::registers::{KvHistory, KvOperation, Writers, observed, stored};
 
-pub use crate::compat::staleness::*;
-
 /// The maximum staleness of a read.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum StalenessBound {

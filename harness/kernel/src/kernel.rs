@@ -4,7 +4,7 @@ use std::sync::Arc;
 
 use stormglass_core::system::System;
 use stormglass_plan::engine::{Engine, Run, Tracing};
-use stormglass_plan::kind::{Kind, OpenKind};
+use stormglass_plan::kind::Kind;
 use stormglass_plan::plan::Plan;
 use stormglass_threads::outside::{Real, on_fresh_thread};
 
@@ -18,10 +18,6 @@ impl Engine for Kernel {
     const NAME: &'static str = "kernel";
 
     fn lacks(&self, _kind: Kind) -> Option<&'static str> {
-        None
-    }
-
-    fn lacks_kind(&self, _kind: OpenKind) -> Option<&'static str> {
         None
     }
 

@@ -157,9 +157,7 @@ mod causes;
 mod disk_notes;
 mod compiled_once;
 mod user_values;
-mod compat;
 
-pub use compat::root::*;
 pub use exchanges::Answer;
 pub use external_world::{ByteFate, ExternalWorld, OutgoingMessage};
 #[doc(hidden)]

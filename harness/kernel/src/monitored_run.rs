@@ -43,15 +43,15 @@ impl<S: System> MonitoredRun<S> {
     #[must_use]
     pub fn with_monitors(
         system: &S,
-        plan: &Plan,
+        plan: &Arc<Plan>,
         tracing: Tracing,
         has_all_monitors: bool,
     ) -> MonitoredRun<S> {
         // A `HashMap` of a monitor decides the order of all others on this thread.
-        let placed = placed(plan, has_all_monitors);
+        let placed = placed(plan.clone(), has_all_monitors);
         seeded((!system.allows(Real::Randomness)).then_some(placed.first_seed()), || {
             let within = system.recovers_within(plan.cluster.nodes().len(), 0);
-            let world = World::of(system.clone(), plan, placed, tracing);
+            let world = World::new(system.clone(), placed, tracing);
             MonitoredRun {
                 monitors: Monitors::new(system, world.plan()),
                 world,
@@ -120,7 +120,7 @@ impl<S: System> MonitoredRun<S> {
                 "the run has passed the time by which the system must have recovered",
             ));
         }
-        self.world.continue_with(placed(plan, self.has_all_monitors))?;
+        self.world.continue_with(placed(Arc::new(plan.clone()), self.has_all_monitors))?;
         self.recovers_by =
             self.recovers_by.and(self.within).map(|within| recovery_time(plan.timeline, within));
         Ok(())

@@ -123,13 +123,8 @@ impl<S: System> World<S> {
     /// # Panics
     /// If the plan is invalid. [`Plan::problems`] reports the reason without a panic.
     #[must_use]
-    #[expect(clippy::needless_pass_by_value, reason = "the signature is released")]
     pub fn new(system: S, plan: Arc<Plan>, tracing: Tracing) -> World<S> {
-        World::of(system, &plan, placed(&plan, false), tracing)
-    }
-
-    /// `plan` is the [placed] form of `closed`.
-    pub(crate) fn of(system: S, closed: &Plan, plan: Arc<OpenPlan>, tracing: Tracing) -> World<S> {
+        let plan = placed(plan, false);
         let cluster = &plan.cluster;
         let has_triggers = S::COSTLY || follows_steps(&plan);
         let points = Points::of(&plan, has_triggers).map(CompiledOnce);
@@ -147,7 +142,7 @@ impl<S: System> World<S> {
             exchanges: has_triggers.then(|| CompiledOnce(Exchanges::default())),
             points,
             operator: (!plan.changes.steps.is_empty())
-                .then(|| CompiledOnce(Operator::new(&plan.changes, &Addressees::of(&system, closed)))),
+                .then(|| CompiledOnce(Operator::new(&plan.changes, &Addressees::of(&system, &plan)))),
             versions: Vec::new(),
             ledger: Ledger::new(plan.first_seed(), cluster, plan.operations.len()),
             trace: TraceBuffer::new(tracing).map(CompiledOnce),
@@ -392,12 +387,15 @@ impl<S: System> World<S> {
     }
 }
 
-/// The open plan, with the cluster as systems see it.
-pub(crate) fn placed(plan: &Plan, has_all_checks: bool) -> Arc<OpenPlan> {
-    let mut plan = plan.open().unwrap_or_else(|problem| panic!("the plan is invalid: {problem}"));
-    plan.cluster = plan.placed_cluster();
-    plan.checks.take_if(|_| has_all_checks);
-    Arc::new(plan)
+/// The plan with the cluster as systems see it.
+pub(crate) fn placed(mut plan: Arc<Plan>, has_all_checks: bool) -> Arc<Plan> {
+    if plan.topology.is_some() && plan.cluster != plan.placed_cluster() {
+        Arc::make_mut(&mut plan).cluster = plan.placed_cluster();
+    }
+    if has_all_checks && plan.checks.is_some() {
+        Arc::make_mut(&mut plan).checks = None;
+    }
+    plan
 }
 
 /// A number that identifies a member. It does not depend on the other members, so random draws that use it do not change if one of

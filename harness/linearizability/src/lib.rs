@@ -52,7 +52,6 @@ mod picture;
 
 pub mod sequential;
 pub mod generate;
-mod compat;
 
 pub use judge::{linearizable, linearizable_with};
 pub use model::Model;

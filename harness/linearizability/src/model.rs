@@ -9,8 +9,6 @@ use std::hash::Hash;
 
 use stormglass_core::history::Operation;
 
-pub use crate::compat::model::*;
-
 /// The operations of a model, as recorded in a history.
 pub type OperationOf<M> = Operation<<M as Model>::Op, <M as Model>::Ret>;
 

@@ -11,7 +11,6 @@ mod set;
 mod stack;
 mod stale;
 
-pub use crate::compat::models::*;
 pub use append_kv::AppendKvModel;
 pub use counter::CounterModel;
 pub use kv::KvModel;

@@ -26,7 +26,6 @@
 
 mod interest;
 mod layer;
-mod compat;
 
 use std::fmt;
 use std::str::FromStr;
@@ -41,7 +40,6 @@ use tracing_subscriber::filter::EnvFilter as Filter;
 use tracing_subscriber::filter::Targets as Filter;
 use tracing_subscriber::layer::SubscriberExt as _;
 
-pub use compat::root::*;
 use interest::InterestGuard;
 pub use layer::{Lines, LogLayer};
 

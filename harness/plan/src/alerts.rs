@@ -5,14 +5,14 @@ use stormglass_core::time::Duration;
 
 use crate::kind::OpenKind;
 
-pub use crate::compat::storm::{Alerts, Exceptions, ExpectedAlert};
+pub use OpenAlerts as Alerts;
+pub use OpenExpectedAlert as ExpectedAlert;
 
 /// What alerting rules must do with the metrics of a run. No alert may fire without a fault. `promtool` checks this.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(rename_all = "kebab-case", deny_unknown_fields)]
 #[cfg_attr(feature = "schema", schemars(rename = "Alerts"))]
-#[non_exhaustive]
 pub struct OpenAlerts {
     /// The file with the rules, relative to the file of the scenario.
     pub rules: String,
@@ -37,7 +37,6 @@ pub struct OpenAlerts {
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(rename_all = "kebab-case", deny_unknown_fields)]
 #[cfg_attr(feature = "schema", schemars(rename = "ExpectedAlert"))]
-#[non_exhaustive]
 pub struct OpenExpectedAlert {
     /// The name of the alert, and optionally labels that it must have: `RegionDown{region="$region"}`.
     /// `$region`, `$zone` and `$instance` stand for each one that the fault hits.

@@ -21,19 +21,22 @@
 //! assert!(scenario.problems().is_empty());
 //! ```
 
+use std::collections::BTreeMap;
+
 use stormglass_availability::Bounds;
 use stormglass_core::random::Ratio;
 use stormglass_core::time::{Duration, Time};
 
+use crate::change::{Change, Changes, Version};
 use crate::count::Count;
 use crate::fault::{Clients, Crash, Direction, Fault, Isolate, Loss, Target, power_loss};
-use crate::nemesis::Nemesis;
+use crate::hazard::Hazard;
+use crate::modes::Mode;
+use crate::nemesis::{Nemesis, Shape};
 use crate::plan::{Limits, Link, Network};
 use crate::scenario::{Budget, DiskSettings, Expect, Ids, Members, Phases, Repeat, Scenario, TimedFault};
 use crate::topology::Topology;
 use crate::workload::{Bank, Kv, Lock, Requests, Workload};
-
-pub use crate::compat::names::builder::*;
 
 impl Scenario {
     /// A scenario with this name and default settings. Set its system with [`system`](Scenario::system).
@@ -46,7 +49,7 @@ impl Scenario {
             bug: None,
             engine: None,
             expect: Expect::Ok,
-            seeds: Scenario::default_seeds(),
+            seeds: 100,
             first_seed: 0,
             checks: None,
             params: toml::Table::new(),
@@ -64,6 +67,11 @@ impl Scenario {
             limits: Limits::default(),
             faults: Vec::new(),
             nemesis: None,
+            modes: BTreeMap::new(),
+            changes: Changes::default(),
+            known: Vec::new(),
+            promises: Vec::new(),
+            script: None,
         }
     }
 
@@ -221,10 +229,81 @@ impl Scenario {
         self
     }
 
-    /// Draws more faults for each seed.
+    /// Draws more faults for each seed. Shapes, timers and tries that were set before stay, unless this nemesis has its own.
     #[must_use]
     pub fn nemesis(mut self, nemesis: Nemesis) -> Scenario {
-        self.nemesis = Some(nemesis);
+        let before = self.nemesis.take().unwrap_or_default();
+        self.nemesis = Some(Nemesis {
+            shapes: nemesis.shapes.or(before.shapes),
+            timers: nemesis.timers.or(before.timers),
+            tries: nemesis.tries.or(before.tries),
+            keep_rate: nemesis.keep_rate.or(before.keep_rate),
+            shares_boots: nemesis.shares_boots.or(before.shares_boots),
+            ..nemesis
+        });
+        self
+    }
+
+    /// The shapes of storms of which each seed draws one. This adds the default nemesis if there is none.
+    #[must_use]
+    pub fn shapes(mut self, shapes: impl IntoIterator<Item = Shape>) -> Scenario {
+        self.nemesis.get_or_insert_default().shapes = Some(Vec::from_iter(shapes));
+        self
+    }
+
+    /// The timeouts and periods of the system, which the durations of faults follow. This adds the default nemesis if there is none.
+    #[must_use]
+    pub fn timers(mut self, timers: impl IntoIterator<Item = Duration>) -> Scenario {
+        self.nemesis.get_or_insert_default().timers = Some(Vec::from_iter(timers));
+        self
+    }
+
+    /// How many tries of the systematic search come with each seed. With 0, there is no search. This adds the default nemesis if there is none.
+    #[must_use]
+    pub fn tries(mut self, tries: u16) -> Scenario {
+        self.nemesis.get_or_insert_default().tries = Some(tries);
+        self
+    }
+
+    /// Keeps the rate of the workload in all shapes of storms, unless the scenario says otherwise.
+    #[must_use]
+    pub fn keeping_rate(mut self) -> Scenario {
+        if let Some(nemesis) = &mut self.nemesis {
+            nemesis.keep_rate.get_or_insert(true);
+        }
+        self
+    }
+
+    /// Adds a mode to a group. Each seed draws one mode of each group.
+    #[must_use]
+    pub fn mode(mut self, group: &str, name: &str, mode: &Mode) -> Scenario {
+        self.modes.entry(group.to_owned()).or_default().insert(name.to_owned(), mode.clone());
+        self
+    }
+
+    /// States what the system promises to survive. Failures that need more are shown apart, and do not fail a sweep.
+    #[must_use]
+    pub fn promises(mut self, hazards: impl IntoIterator<Item = Hazard>) -> Scenario {
+        self.promises = Vec::from_iter(hazards);
+        self
+    }
+
+    /// Adds a step of the operator.
+    #[must_use]
+    pub fn change(mut self, change: Change) -> Scenario {
+        self.changes.steps.push(change);
+        self
+    }
+
+    /// Adds a version that has these settings instead of those of the scenario.
+    #[must_use]
+    pub fn version<N: Into<String>, V: Into<toml::Value>>(
+        mut self,
+        name: &str,
+        params: impl IntoIterator<Item = (N, V)>,
+    ) -> Scenario {
+        let params = params.into_iter().map(|(name, value)| (name.into(), value.into())).collect();
+        self.changes.versions.insert(name.to_owned(), Version { params, bug: None });
         self
     }
 }
@@ -293,7 +372,7 @@ impl FaultTime {
     #[must_use]
     pub fn inject(self, fault: impl Into<Fault>) -> TimedFault {
         let FaultTime { at, lasts, repeat } = self;
-        TimedFault { at, lasts, repeat, inject: fault.into() }
+        TimedFault { at, lasts, after: None, repeat, inject: fault.into() }
     }
 }
 

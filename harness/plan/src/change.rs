@@ -201,7 +201,7 @@ impl Version {
     /// All its settings, in a scenario or plan with these `params`.
     #[must_use]
     pub fn settings(&self, params: &Table) -> Table {
-        let mut settings = crate::configure::own_settings(params).into_owned();
+        let mut settings = params.clone();
         merge(&mut settings, &self.params);
         settings
     }

@@ -1,18 +1,46 @@
 //! The parts of a scenario that depend on the type of the system: `[params]`, `bug`, and the roles that faults target.
 
+use std::collections::BTreeMap;
+
 #[cfg(feature = "schema")]
 use schemars::{JsonSchema, Schema, SchemaGenerator};
 use serde::de::DeserializeOwned;
 use stormglass_core::bug::Bug;
 use stormglass_core::system::{Role, System};
 
+use crate::change::Version;
 use crate::fault::{Fault, Target};
+use crate::plan::Plan;
 use crate::problem::Problem;
+use crate::scenario::Scenario;
 use crate::value_reader::read_value;
 
-pub(crate) use crate::compat::reserved::{
-    check_unreserved as check_settings, without_reserved as own_settings,
-};
+/// What a system is created from. A scenario and a plan both have it.
+#[derive(Clone, Copy, Debug, PartialEq)]
+pub struct Configuration<'c> {
+    /// The settings of the system.
+    pub params: &'c toml::Table,
+    /// The planted bug.
+    pub bug: Option<&'c str>,
+    /// The other versions in which nodes can restart, by name.
+    pub versions: &'c BTreeMap<String, Version>,
+}
+
+impl Scenario {
+    /// What its system is created from.
+    #[must_use]
+    pub fn configuration(&self) -> Configuration<'_> {
+        Configuration { params: &self.params, bug: self.bug.as_deref(), versions: &self.changes.versions }
+    }
+}
+
+impl Plan {
+    /// What its system is created from.
+    #[must_use]
+    pub fn configuration(&self) -> Configuration<'_> {
+        Configuration { params: &self.params, bug: self.bug.as_deref(), versions: &self.changes.versions }
+    }
+}
 
 /// The types and doc comments of the settings of a system.
 #[derive(Clone, Copy, Debug)]
@@ -41,7 +69,7 @@ pub fn configure<S: System + DeserializeOwned>(
     params: &toml::Table,
     bug: Option<&str>,
 ) -> Result<S, Problem> {
-    let mut system: S = system_settings(params)?;
+    let mut system: S = settings("params", params)?;
     if let Some(bug) = bug
         && !system.plant(bug)
     {
@@ -52,14 +80,6 @@ pub fn configure<S: System + DeserializeOwned>(
 
 fn unknown_bug(system: &str, bug: &str, known: &[Bug]) -> Problem {
     Problem::unknown("bug", &format!("{system} bug"), bug, &Vec::from_iter(known.iter().map(|bug| bug.name)))
-}
-
-/// Reads the settings of a system from the `params` of a scenario or plan, whether that is open or closed.
-///
-/// # Errors
-/// The first setting that is unknown or invalid.
-pub fn system_settings<T: DeserializeOwned>(params: &toml::Table) -> Result<T, Problem> {
-    settings("params", &own_settings(params))
 }
 
 /// Checks that the system has the roles that the faults target. `path` returns the path of a fault from its index.
@@ -73,11 +93,10 @@ pub fn known_roles<'f>(
     path: impl Fn(usize) -> String,
 ) -> Result<(), Problem> {
     let roles: Vec<&str> = roles.iter().map(|role| role.0).collect();
-    for (index, fault) in faults.map(Fault::open).enumerate() {
+    for (index, fault) in faults.enumerate() {
         for (field, target) in fault.fields() {
             let path = || format!("{}.{}.{field}", path(index), fault.name());
             match &target {
-                named if crate::internal::points::nodes_of(named).is_some() => {}
                 Target::Role(name) if roles.is_empty() => {
                     let what = format!("{system} declares no roles, so `{name}` matches no node");
                     let help = "a system declares its roles in `System::roles`";

@@ -109,7 +109,7 @@ fn draw(
     system: &Declared<'_>,
     draw_operations: DrawOperations,
 ) -> Result<Plan, Problem> {
-    let mut scenario = scenario.open()?;
+    let mut scenario = scenario.clone();
     if let Some(problem) = scenario.problems().into_iter().next() {
         return Err(problem);
     }
@@ -204,7 +204,7 @@ fn draw(
     if system.facts.has_operating_system && has_storm && is_free && scenario.availability.is_none() {
         plan.timeline.end = plan.timeline.end.max(end_of_final_reads(&plan));
     }
-    Ok(plan.into())
+    Ok(plan)
 }
 
 /// A seed can draw many keys and a slow network. Each final read then still gets the time for two slow round trips.

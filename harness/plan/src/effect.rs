@@ -8,9 +8,6 @@ use stormglass_core::time::Duration;
 
 use crate::kind::OpenKind;
 
-#[doc(hidden)]
-pub use crate::compat::effects::{from_closed, to_closed};
-
 /// For each kind of fault, how many began, and their total effect.
 pub type Effects = std::collections::BTreeMap<OpenKind, (u64, Effect)>;
 

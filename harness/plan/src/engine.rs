@@ -12,17 +12,14 @@ use stormglass_core::time::{Duration, Time};
 use stormglass_core::trace::Trace;
 use stormglass_core::verdict::Verdict;
 
-use crate::kind::{Kind, OpenKind};
+use crate::kind::Kind;
 use crate::plan::Plan;
 use crate::probe::Probe;
 
-pub use crate::compat::names::engine::*;
 pub use crate::effect::Effect;
 
 /// How long before the moment in [`Tracing::Before`] every event is traced.
 pub const FULL_TRACE: Duration = Duration::from_secs(2);
-
-const UNKNOWN_KIND: &str = "it does not implement this kind of fault; the kernel does";
 
 /// Which events a run traces. Timelines are made from the trace.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
@@ -53,11 +50,6 @@ pub trait Engine {
     /// Why this engine cannot inject faults of this kind; `None` if it can. Plans with unsupported faults are rejected with an error that names
     /// them.
     fn lacks(&self, kind: Kind) -> Option<&'static str>;
-
-    /// The same for every kind. By default, an engine lacks all kinds that [`Kind`] does not have. Storms leave those out for it.
-    fn lacks_kind(&self, kind: OpenKind) -> Option<&'static str> {
-        kind.closed().map_or(Some(UNKNOWN_KIND), |kind| self.lacks(kind))
-    }
 
     /// Why this engine cannot run as it was built; `None` if it can.
     fn unavailable(&self) -> Option<&'static str> {
@@ -93,11 +85,6 @@ pub trait EngineFor<S: System> {
     /// As [`Engine::lacks`].
     fn lacks(&self, kind: Kind) -> Option<&'static str>;
 
-    /// As [`Engine::lacks_kind`].
-    fn lacks_kind(&self, kind: OpenKind) -> Option<&'static str> {
-        kind.closed().map_or(Some(UNKNOWN_KIND), |kind| self.lacks(kind))
-    }
-
     /// As [`Engine::unavailable`].
     fn unavailable(&self) -> Option<&'static str> {
         None
@@ -126,10 +113,6 @@ impl<S: System, E: Engine> EngineFor<S> for E {
 
     fn lacks(&self, kind: Kind) -> Option<&'static str> {
         Engine::lacks(self, kind)
-    }
-
-    fn lacks_kind(&self, kind: OpenKind) -> Option<&'static str> {
-        Engine::lacks_kind(self, kind)
     }
 
     fn unavailable(&self) -> Option<&'static str> {

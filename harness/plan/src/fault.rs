@@ -3,8 +3,6 @@
 //! A fault is data. Its parameters are set when the plan is drawn. A target such as `leader` is resolved when the fault begins.
 //! Each kind has its own file with parameters, checks, drawing, weaker variants and text (the trait `Definition`). The engine
 //! implements the effect. To add a kind, write its file and register it below with a new number.
-//!
-//! [`OpenFault`] has every kind. [`Fault`] is a closed enum, and converts to and from it without a loss.
 
 use std::fmt;
 
@@ -22,10 +20,11 @@ use crate::problem::Problem;
 
 use check::Checker;
 
-pub use crate::compat::fault::{Fault, Kind};
-pub use crate::compat::names::fault::*;
+pub use OpenFault as Fault;
+pub use OpenKind as Kind;
 pub use options::{Clients, Clock, Direction, Release};
 pub use target::Target;
+pub use target_node::TargetNode;
 
 pub use exchange::ExchangeAction;
 
@@ -40,6 +39,7 @@ mod draw;
 mod options;
 mod prelude;
 mod target;
+mod target_node;
 mod text;
 mod weaker;
 
@@ -53,8 +53,7 @@ macro_rules! faults {
         #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
         #[serde(rename = "Fault", rename_all = "kebab-case")]
         #[allow(missing_docs, reason = "each kind is documented in its own file")]
-        #[non_exhaustive]
-        pub enum OpenFault {
+                pub enum OpenFault {
             $( $Type($Type), )+
         }
 
@@ -62,8 +61,7 @@ macro_rules! faults {
         #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
         #[serde(rename = "Kind", rename_all = "kebab-case")]
         #[allow(missing_docs, reason = "each kind is documented in its own file")]
-        #[non_exhaustive]
-        pub enum OpenKind {
+                pub enum OpenKind {
             $( $Type = $number, )+
         }
 
@@ -74,11 +72,7 @@ macro_rules! faults {
                 }
             }
 
-            impl From<$Type> for Fault {
-                fn from(fault: $Type) -> Fault {
-                    OpenFault::$Type(fault).into()
-                }
-            }
+
         )+
 
         impl OpenKind {

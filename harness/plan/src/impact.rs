@@ -1,12 +1,11 @@
 //! What a fault of a plan does to a system, in the terms in which systems state their fault model.
 
-use stormglass_core::cluster::Cluster;
 use stormglass_core::excuse::Disturbance;
 use stormglass_core::monitor::KnownFault;
 use stormglass_core::time::Duration;
 
 use crate::engine::InjectedFault;
-use crate::fault::{LongestLatency, OpenFault};
+use crate::fault::OpenFault;
 use crate::plan::{Network, OpenPlan};
 use crate::topology::Topology;
 
@@ -15,25 +14,17 @@ impl OpenPlan {
     /// bandwidth that has lost none is a delay.
     #[must_use]
     pub fn disturbance(&self, injected: &InjectedFault) -> Disturbance {
+        let (inject, cluster) = (&self.faults[injected.fault].inject, &self.cluster);
         let latency = &|| longest_latency(&self.network, self.topology.as_ref());
-        disturbance(&self.faults[injected.fault].inject, injected, &self.cluster, latency)
-    }
-}
-
-pub(crate) fn disturbance(
-    inject: &OpenFault,
-    injected: &InjectedFault,
-    cluster: &Cluster,
-    latency: LongestLatency<'_>,
-) -> Disturbance {
-    let milder = inject.impact_without_losses(&injected.effect).filter(|_| injected.effect.dropped == 0);
-    let nodes = injected.on.iter().filter_map(|&host| cluster.nodes().get(host).copied()).collect();
-    let fault = KnownFault { kind: inject.name(), at: injected.at, until: injected.until, nodes };
-    let disturbance =
-        Disturbance::new(fault, milder.unwrap_or_else(|| inject.impact(latency)), inject.harms());
-    match inject.unlimited() {
-        OpenFault::Delay(delay) => disturbance.delaying(delay.rate),
-        _ => disturbance,
+        let milder = inject.impact_without_losses(&injected.effect).filter(|_| injected.effect.dropped == 0);
+        let nodes = injected.on.iter().filter_map(|&host| cluster.nodes().get(host).copied()).collect();
+        let fault = KnownFault { kind: inject.name(), at: injected.at, until: injected.until, nodes };
+        let disturbance =
+            Disturbance::new(fault, milder.unwrap_or_else(|| inject.impact(latency)), inject.harms());
+        match inject.unlimited() {
+            OpenFault::Delay(delay) => disturbance.delaying(delay.rate),
+            _ => disturbance,
+        }
     }
 }
 

@@ -59,12 +59,9 @@ impl JsonSchema for OpenKind {
     }
 
     fn json_schema(_: &mut SchemaGenerator) -> Schema {
-        schema(&mut OpenKind::ALL.iter().copied())
+        let kinds = OpenKind::ALL
+            .iter()
+            .map(|kind| serde_json::json!({ "const": kind.name(), "description": kind.about() }));
+        json_schema!({ "description": "A kind of fault.", "oneOf": kinds.collect::<Vec<_>>() })
     }
-}
-
-#[cfg(feature = "schema")]
-pub(crate) fn schema(kinds: &mut dyn Iterator<Item = OpenKind>) -> Schema {
-    let kinds = kinds.map(|kind| serde_json::json!({ "const": kind.name(), "description": kind.about() }));
-    json_schema!({ "description": "A kind of fault.", "oneOf": kinds.collect::<Vec<_>>() })
 }

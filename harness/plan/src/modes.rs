@@ -32,14 +32,13 @@ use crate::plan::is_zero;
 use crate::scenario::{Budget, OpenScenario, OpenTimedFault, is_false};
 use crate::{environment, random};
 
-pub use crate::compat::storm::{Mode, Modes};
+pub use OpenMode as Mode;
 
 /// What changes in the seeds that draw this mode.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(rename_all = "kebab-case", deny_unknown_fields, default)]
 #[cfg_attr(feature = "schema", schemars(rename = "Mode"))]
-#[non_exhaustive]
 pub struct OpenMode {
     /// Settings of the system. If `[params]` has one of them too, only the modes of this group that agree with it are drawn.
     #[serde(skip_serializing_if = "Table::is_empty")]
@@ -90,6 +89,13 @@ impl Default for OpenMode {
 }
 
 impl OpenMode {
+    /// A mode with these settings of the system.
+    #[must_use]
+    pub fn new<N: Into<String>, V: Into<Value>>(params: impl IntoIterator<Item = (N, V)>) -> Mode {
+        let params = params.into_iter().map(|(name, value)| (name.into(), value.into()));
+        Mode { params: params.collect(), ..Mode::default() }
+    }
+
     /// Whether it has faults or changes of its own.
     #[doc(hidden)]
     #[must_use]
@@ -175,7 +181,7 @@ impl OpenScenario {
         match &mut nemesis.faults {
             Some(kinds) => kinds.retain(|kind| !mode.except.contains(kind)),
             None => {
-                nemesis.except.extend(nemesis.profile.all_kinds().filter(|kind| mode.except.contains(kind)));
+                nemesis.except.extend(nemesis.profile.kinds().filter(|kind| mode.except.contains(kind)));
             }
         }
     }

@@ -66,7 +66,7 @@ use crate::random;
 use crate::topology::Topology;
 use crate::workload::Workload;
 
-pub use crate::compat::storm::{Nemesis, Variety};
+pub use OpenNemesis as Nemesis;
 pub use profile::Profile;
 pub use shape::Shape;
 pub(crate) use shape::{Storm, has_bounds};
@@ -91,7 +91,6 @@ mod timers;
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(rename_all = "kebab-case", deny_unknown_fields, default)]
 #[cfg_attr(feature = "schema", schemars(rename = "Nemesis"))]
-#[non_exhaustive]
 pub struct OpenNemesis {
     /// The kinds of faults. Each seed uses about half of them. Default: the kinds of the profile. Of the profile `everything`, each seed
     /// uses about a sixth.
@@ -171,7 +170,7 @@ impl OpenNemesis {
             Some(kinds) => kinds.clone(),
             None => {
                 let wanted = |kind: &OpenKind| features.permit(*kind) && !self.except.contains(kind);
-                let kinds: Vec<OpenKind> = self.profile.all_kinds().filter(wanted).collect();
+                let kinds: Vec<OpenKind> = self.profile.kinds().filter(wanted).collect();
                 let has_original = |kind: &OpenKind| {
                     kind.varies().is_empty() || kind.varies().iter().any(|it| kinds.contains(it))
                 };

@@ -28,10 +28,7 @@ impl Plan {
 
 impl Display for Page<'_> {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let mut plan = self.0.packed();
-        // The page of an invalid plan shows what can be read.
-        _ = plan.unpack();
-        let plan = &plan;
+        let plan = self.0;
         write!(f, "{}   seed {}   {}", plan.scenario, plan.seed, plan.system)?;
         match &plan.bug {
             Some(bug) => writeln!(f, " with bug {bug}\n")?,
@@ -80,7 +77,7 @@ impl Display for Page<'_> {
 impl Page<'_> {
     fn network_and_disk(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let plan = self.0;
-        let is_quiet = plan.has_quiet_end() && plan.network.link.loses_or_reorders();
+        let is_quiet = plan.quiet_end && plan.network.link.loses_or_reorders();
         let end = if is_quiet { "; quiet end" } else { "" };
         writeln!(f, "network   {}{end}", plan.network.link)?;
         for link in plan.network.links.iter().take(LINKS_SHOWN) {

@@ -25,8 +25,8 @@ use crate::scenario::{Budget, Expect};
 use crate::topology::Topology;
 use crate::trigger::{NodeChoice, Trigger};
 
-pub use crate::compat::names::plan::*;
-pub use crate::compat::plan::{Plan, PlannedFault};
+pub use OpenPlan as Plan;
+pub use OpenPlannedFault as PlannedFault;
 
 /// The format of new plans. It increases when older plans could not be read or would have another meaning.
 ///
@@ -34,9 +34,8 @@ pub use crate::compat::plan::{Plan, PlannedFault};
 /// step. In format 2, the hosts of unmodified programs have less variety, and only `/data` and `/var` are on their disks.
 pub const FORMAT: u32 = 4;
 
-/// Exactly what happens in one run. [`Plan`] is the closed form of this type.
+/// Exactly what happens in one run.
 #[derive(Clone, Debug, PartialEq)]
-#[non_exhaustive]
 pub struct OpenPlan {
     /// The [`FORMAT`] in which the plan was made.
     pub format: u32,
@@ -103,10 +102,58 @@ pub struct OpenPlan {
 }
 
 impl OpenPlan {
+    /// A plan for a run of length `span` without faults and operations. Add them with `Plan { faults, ..Plan::quiet(…) }`.
+    #[must_use]
+    pub fn quiet(system: &str, cluster: Cluster, span: Duration, seed: Seed) -> Plan {
+        let end = Time::ZERO + span;
+        Plan {
+            format: FORMAT,
+            scenario: system.to_owned(),
+            system: system.to_owned(),
+            bug: None,
+            engine: None,
+            seed,
+            boot: None,
+            params: toml::Table::new(),
+            buggify: BTreeMap::new(),
+            quiet_end: false,
+            changes: Changes::default(),
+            cluster,
+            topology: None,
+            timeline: Timeline { warm_up: end, chaos: end, heal: end, settle: end, end },
+            network: Network::default(),
+            disk: Disks::default(),
+            wire: false,
+            budget: Budget::Declared,
+            availability: None,
+            outages: None,
+            checks: None,
+            expect: None,
+            limits: Limits::default(),
+            faults: Vec::new(),
+            operations: Vec::new(),
+            order: Vec::new(),
+            waits: BTreeMap::new(),
+            names: BTreeMap::new(),
+            script: None,
+        }
+    }
+
+    /// The name of a client's region; `everywhere` if the plan has no regions.
+    #[must_use]
+    pub fn region_of(&self, client: ClientId) -> &str {
+        let topology = self.topology.as_ref();
+        topology.and_then(|topology| topology.region_of(&self.cluster, client.into())).unwrap_or("everywhere")
+    }
+
     /// The cluster as systems see it: with the regions of the topology.
     #[must_use]
     pub fn placed_cluster(&self) -> Cluster {
-        placed(&self.cluster, self.topology.as_ref())
+        let Some(topology) = &self.topology else { return self.cluster.clone() };
+        let names: Vec<String> = topology.regions.iter().map(|region| region.name.clone()).collect();
+        let count = names.len();
+        let latency = |pair: usize| topology.between(pair / count, pair % count).unwrap_or_default();
+        self.cluster.in_regions(names, topology.places(), (0..count * count).map(latency).collect())
     }
 
     /// The triggers of its faults and operations.
@@ -122,14 +169,6 @@ impl OpenPlan {
     pub fn counts(&self, check: &str) -> bool {
         self.checks.as_ref().is_none_or(|names| names.iter().any(|name| name == check))
     }
-}
-
-pub(crate) fn placed(cluster: &Cluster, topology: Option<&Topology>) -> Cluster {
-    let Some(topology) = topology else { return cluster.clone() };
-    let names: Vec<String> = topology.regions.iter().map(|region| region.name.clone()).collect();
-    let count = names.len();
-    let latency = |pair: usize| topology.between(pair / count, pair % count).unwrap_or_default();
-    cluster.in_regions(names, topology.places(), (0..count * count).map(latency).collect())
 }
 
 /// One operation. It is invoked at `at`, or later when its client has completed the one before.
@@ -152,7 +191,6 @@ pub(crate) const TIMED: u64 = 1_000_000;
 /// One fault.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case", deny_unknown_fields)]
-#[non_exhaustive]
 pub struct OpenPlannedFault {
     /// Keys the random choices of this fault. Ids are unique and never reused.
     pub id: u64,
@@ -183,12 +221,8 @@ impl OpenPlannedFault {
     /// Its index in the scenario's list of faults at fixed times; `None` if the nemesis drew it.
     #[must_use]
     pub const fn timed(&self) -> Option<u64> {
-        timed_index(self.id)
+        if self.id < REPEATED { (self.id / TIMED).checked_sub(1) } else { None }
     }
-}
-
-pub(crate) const fn timed_index(id: u64) -> Option<u64> {
-    if id < REPEATED { (id / TIMED).checked_sub(1) } else { None }
 }
 
 pub(crate) const fn is_zero(count: &u64) -> bool {

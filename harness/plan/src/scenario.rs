@@ -13,23 +13,24 @@ use stormglass_core::time::{Duration, Time};
 use crate::alerts::OpenAlerts;
 use crate::change::Changes;
 use crate::count::Count;
-use crate::fault::OpenFault;
+use crate::fault::{OpenFault, is_default};
 use crate::hazard::Hazard;
 use crate::latency::Latency;
 use crate::modes::OpenMode;
 use crate::nemesis::{Features, OpenNemesis};
 use crate::outages::Outages;
-use crate::plan::{Limits, Network, Timeline};
+use crate::plan::{Limits, Network, Timeline, is_zero};
 use crate::topology::Topology;
 use crate::workload::Workload;
 
-pub use crate::compat::scenario::{Scenario, TimedFault};
+pub use OpenScenario as Scenario;
+pub use OpenTimedFault as TimedFault;
 
 /// A test of one system, from which each seed draws a run. It has a field for every key of a file.
 ///
-/// Start with the [builder](crate::builder) of [`Scenario`], which is the closed form of this type, and call [`Scenario::open`].
-#[derive(Clone, Debug, PartialEq)]
-#[non_exhaustive]
+/// Read it from a file, or start with the [builder](crate::builder).
+#[derive(Clone, Debug, PartialEq, Serialize)]
+#[serde(rename_all = "kebab-case")]
 pub struct OpenScenario {
     /// The name of the scenario, as in commands: `raft/storm`.
     pub name: String,
@@ -43,18 +44,23 @@ pub struct OpenScenario {
     /// cannot run in the kernel.
     pub engine: Option<String>,
     /// The expected result of the runs.
+    #[serde(skip_serializing_if = "Expect::is_ok")]
     pub expect: Expect,
     /// The number of seeds to run if the command names none.
     pub seeds: u64,
     /// The first of these seeds. It saves time if a planted bug is rare and the seed that finds it is known.
+    #[serde(skip_serializing_if = "is_zero")]
     pub first_seed: u64,
     /// The checks that count, or with `-` before each name those that do not: `["-recovers"]`. Default: all checks of the system.
     pub checks: Option<Vec<String>>,
     /// The settings of the system.
+    #[serde(skip_serializing_if = "toml::Table::is_empty")]
     pub params: toml::Table,
     /// Features of the system that only some seeds turn on, by group and name. Each seed draws one mode of each group.
+    #[serde(skip_serializing_if = "BTreeMap::is_empty")]
     pub modes: BTreeMap<String, BTreeMap<String, OpenMode>>,
     /// What an operator does.
+    #[serde(flatten)]
     pub changes: Changes,
     /// The nodes and clients.
     pub cluster: Members,
@@ -65,10 +71,13 @@ pub struct OpenScenario {
     /// The network without faults. Default: drawn for each seed if there is a nemesis; otherwise 1 to 10 ms, and no losses.
     pub network: Option<Network>,
     /// The disks without faults. Settings that are left out are drawn for each seed if there is a nemesis.
+    #[serde(skip_serializing_if = "is_default")]
     pub disk: DiskSettings,
     /// Whether messages are encoded to bytes and decoded again. The fault `corrupt` needs this.
+    #[serde(skip_serializing_if = "is_false")]
     pub wire: bool,
     /// Whether faults may destroy more copies of data than the system promises to survive.
+    #[serde(skip_serializing_if = "Budget::is_declared")]
     pub budget: Budget,
     /// The length of each phase.
     pub phases: Phases,
@@ -77,6 +86,7 @@ pub struct OpenScenario {
     /// Limits that stop a run.
     pub limits: Limits,
     /// Faults at fixed times; in files `[[fault]]`.
+    #[serde(rename = "fault", skip_serializing_if = "Vec::is_empty")]
     pub faults: Vec<OpenTimedFault>,
     /// Draws more faults for each seed. Default: none.
     pub nemesis: Option<OpenNemesis>,
@@ -85,11 +95,13 @@ pub struct OpenScenario {
     /// What the alerting rules of Prometheus must do in the runs. Default: nothing.
     pub alerts: Option<OpenAlerts>,
     /// Bugs of the system that are known, and that do not fail a sweep.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
     pub known: Vec<KnownFailure>,
     /// What the system promises to survive. Failures that need more do not fail a sweep. If it is empty, every failure counts.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
     pub promises: Vec<Hazard>,
     /// Set if a script drives the faults.
-    #[doc(hidden)]
+    #[serde(rename = "scripted")]
     pub script: Option<crate::internal::script::Script>,
 }
 
@@ -263,7 +275,6 @@ impl Phases {
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(rename_all = "kebab-case", deny_unknown_fields)]
 #[cfg_attr(feature = "schema", schemars(rename = "TimedFault"))]
-#[non_exhaustive]
 pub struct OpenTimedFault {
     /// When the fault begins, counted from the start of the run. It must be in the chaos or idle phase.
     pub at: Time,
@@ -297,16 +308,25 @@ pub struct Repeat {
 impl OpenTimedFault {
     /// The times at which the fault begins, unless they are random.
     pub fn begins(&self) -> impl Iterator<Item = Time> + use<> {
-        begins(self.at, self.repeat)
+        let (at, (every, times)) =
+            (self.at, self.repeat.map_or((Duration::ZERO, 1), |it| (it.every, it.times)));
+        (0..times).map(move |time| at + every * u64::from(time))
     }
 }
 
-pub(crate) fn begins(at: Time, repeat: Option<Repeat>) -> impl Iterator<Item = Time> {
-    let (every, times) = repeat.map_or((Duration::ZERO, 1), |repeat| (repeat.every, repeat.times));
-    (0..times).map(move |time| at + every * u64::from(time))
-}
-
 impl OpenScenario {
+    /// Whether the scenario plants a bug that the checks must find.
+    #[must_use]
+    pub fn must_find_bug(&self) -> bool {
+        self.bug.is_some() && !self.expect.is_ok()
+    }
+
+    /// The seeds to run if the command names none.
+    #[must_use]
+    pub const fn seed_range(&self) -> std::ops::Range<u64> {
+        self.first_seed..self.first_seed.saturating_add(self.seeds)
+    }
+
     /// The number of nodes and clients: those of all regions if there is a topology.
     #[must_use]
     pub fn members(&self) -> Members {

@@ -10,8 +10,6 @@ use serde::{Deserialize, Serialize};
 use stormglass_core::id::NodeId;
 use stormglass_core::time::Duration;
 
-pub use crate::compat::reserved::{check_unreserved, without_reserved};
-
 /// The point for which a fault or an operation waits.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]

@@ -22,7 +22,6 @@ use crate::problem::Problem;
 use crate::random::{self, exponential, log_uniform};
 use crate::validate::{operation_count, too_many_operations};
 
-pub use crate::compat::names::workload::*;
 pub use bank::{Bank, BankMix};
 pub use kv::{Keys, Kv, Mix};
 pub use lock::Lock;

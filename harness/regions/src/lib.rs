@@ -115,7 +115,7 @@ fn within(at: Span, begin: Span) -> Time {
 fn crash(index: usize, at: Time, until: Time) -> PlannedFault {
     let target = Target::Nodes(vec![NodeId(index as u32 + 1)]);
     let inject = Fault::Crash(Crash { target, after_effects: None, unsynced: CrashLoss::Nothing });
-    PlannedFault { id: 0, at, until, operations: 0, inject }
+    PlannedFault { id: 0, at, until, operations: 0, after: None, ends_after: None, inject }
 }
 
 /// Runs one century, and returns when each node was down.

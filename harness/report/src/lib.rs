@@ -17,14 +17,12 @@ pub mod summary;
 pub mod sweeps;
 pub mod table;
 pub mod traces;
-mod compat;
 
 use stormglass_story::distributions;
 pub use stormglass_story::{availability, blame, coverage, failure, figures, page, reach, result};
 
 pub use availability::availability_page;
 pub use blame::blame_page;
-pub use compat::{look, root::*};
 pub use failure::{Failure, failure_page};
 pub use page::{Page, html_page, incident_page};
 pub use result::{Outcome, Tally};

@@ -11,7 +11,6 @@ use stormglass_core::verdict::Verdict;
 use stormglass_plan::scenario::Scenario;
 use stormglass_story::internal::{BeyondGroup, beyond_promise};
 
-pub use crate::compat::sweeps::*;
 pub use github::github;
 #[cfg(feature = "junit")]
 pub use junit::junit;

@@ -9,7 +9,6 @@ use stormglass_story::table::aligned;
 
 use crate::result::{Outcome, Tally};
 
-pub use crate::compat::table::*;
 pub use stormglass_story::table::columns;
 pub(crate) use stormglass_story::table::filled_columns;
 
@@ -112,7 +111,7 @@ pub fn fault_table(tally: &Tally) -> String {
 
 /// The cells of this table.
 pub(crate) fn fault_rows(tally: &Tally) -> impl Iterator<Item = [String; 4]> {
-    tally.all_effects().into_iter().map(|(kind, (faults, effect))| {
+    tally.effects.iter().map(|(kind, (faults, effect))| {
         [kind.name().to_owned(), faults.to_string(), effect.overlapped.to_string(), effect.to_string()]
     })
 }

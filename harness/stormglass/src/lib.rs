@@ -48,12 +48,15 @@
 
 pub use stormglass_alerts as alerts;
 pub use stormglass_async as async_nodes;
+pub use stormglass_check as check;
 pub use stormglass_cli as cli;
 pub use stormglass_core as core;
+pub use stormglass_explore as explore;
 pub use stormglass_files as files;
 pub use stormglass_kernel as kernel;
 pub use stormglass_kit as kit;
 pub use stormglass_logging as logging;
+pub use stormglass_plan as plan;
 #[cfg(feature = "programs")]
 pub use stormglass_programs as programs;
 pub use stormglass_report as report;
@@ -65,11 +68,9 @@ pub use stormglass_threads::outside;
 
 pub mod testing;
 mod upgrade;
-mod compat;
 #[doc(hidden)]
 pub mod internal;
 
-pub use compat::{check, explore, plan};
 pub use stormglass_cli::{App, Library};
 pub use stormglass_core::prelude;
 pub use stormglass_explore::{AvailabilityModel, Registry, SystemUnderTest, linearizable_kv};

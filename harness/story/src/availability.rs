@@ -15,10 +15,6 @@ use crate::distributions;
 use crate::figures::{MINUTES_FROM, with_unit};
 use crate::table::{columns, filled_columns};
 
-/// The former name of [`AvailabilitySummary`].
-#[deprecated(note = "use `AvailabilitySummary`")]
-pub type Availabilities = AvailabilitySummary;
-
 /// The availability objectives for which the page shows the remaining error budget, in parts per million.
 const OBJECTIVES: [u32; 3] = [990_000, 999_000, 999_900];
 /// How many outages and failovers of one run are listed.

@@ -8,6 +8,7 @@ use stormglass_core::figure::{Figure, Key};
 use stormglass_explore::report::{AFTER_LOSS, KNOWN, WARNED};
 use stormglass_explore::report::{TARGETS, WITHIN_BOUNDS};
 
+use crate::claims::Claims;
 use crate::figures::Figures;
 use crate::table::filled_columns;
 
@@ -50,6 +51,34 @@ pub fn is_measurement(name: &str) -> bool {
 }
 
 impl Checked {
+    /// A sentence for each written fault that missed all of its targets, or some because of the budget, and the warnings of the system.
+    #[must_use]
+    pub fn warnings(&self) -> Vec<String> {
+        Claims::of_checked(self, None).warnings()
+    }
+
+    /// What a sweep that passed says nothing about, with the reason: the checks that excused everything, the faults that never happened,
+    /// and the known failures that did.
+    #[must_use]
+    pub fn omissions(&self) -> Vec<(&str, &'static str)> {
+        let checks = self
+            .all_excused()
+            .into_iter()
+            .map(|check| (check, "was NOT CHECKED: it excused all of its cases"));
+        checks
+            .chain(
+                self.not_injected()
+                    .into_iter()
+                    .map(|fault| (fault, "was NOT INJECTED: it never had a target")),
+            )
+            .chain(
+                self.known_shown()
+                    .into_iter()
+                    .map(|name| (name, "has OCCURRED: its check judged nothing after it")),
+            )
+            .collect()
+    }
+
     /// The cases of one run.
     #[must_use]
     pub fn in_run(figures: &[Figure]) -> Checked {

@@ -45,7 +45,6 @@ pub mod command_line;
 pub mod internal;
 mod kind_name;
 mod needs;
-mod compat;
 mod similar_warnings;
 
 #[doc(hidden)]

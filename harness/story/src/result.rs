@@ -1,6 +1,5 @@
 //! The result of a sweep: counts, the first failure of each kind, and whether the scenario expected it.
 
-use std::collections::BTreeMap;
 use std::time::Duration;
 
 use serde::Serialize;
@@ -11,12 +10,12 @@ use stormglass_core::verdict::Verdict;
 use stormglass_explore::FailureGroups;
 use stormglass_explore::internal::SearchCounts;
 use stormglass_explore::report::Report;
-use stormglass_plan::effect::{Effect, Effects, from_closed};
+use stormglass_plan::effect::{Effect, Effects};
 use stormglass_plan::kind::Kind;
 use stormglass_plan::scenario::{Expect, Scenario};
 
 use crate::availability::AvailabilitySummary;
-use crate::claims::Claims;
+use crate::claims::{self, Claims};
 use crate::coverage::{Checked, is_measurement};
 use crate::figures::Figures;
 use crate::reach::merge_conditions;
@@ -44,8 +43,8 @@ pub struct Tally {
     pub operations: u64,
     /// The number of faults in all runs that had a target.
     pub faults: u64,
-    /// For each kind of fault, how often it was injected and its total effect. [`Tally::all_effects`] also has the newer kinds.
-    pub effects: BTreeMap<Kind, (u64, Effect)>,
+    /// For each kind of fault, how often it was injected and its total effect.
+    pub effects: Effects,
     /// The availability over all runs, if the sweep measures it.
     pub availability: Option<AvailabilitySummary>,
     /// The figures of all runs.
@@ -150,12 +149,6 @@ impl Tally {
         self.found.is_some()
     }
 
-    /// For each kind of fault, how often it was injected and its total effect.
-    #[must_use]
-    pub fn all_effects(&self) -> Effects {
-        from_closed(&self.effects, &mut self.figures.0.iter().map(|(name, one)| (&name[..], one.total())))
-    }
-
     /// Kinds of faults that were injected but never had an effect, with their number. They tested nothing.
     pub fn without_effect(&self) -> impl Iterator<Item = (Kind, u64)> + '_ {
         let ineffective = self.effects.iter().filter(|(_, (_, effect))| effect.is_none());
@@ -199,6 +192,19 @@ impl Tally {
         self.claims(scenario).missing()
     }
 
+    /// Names a fault that did nothing.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn never_happened(&self, of: &str) -> Option<String> {
+        claims::never_happened(self, of)
+    }
+
+    /// The warning for a scenario with random outages, if no run had one.
+    #[doc(hidden)]
+    pub fn without_outages(&self, scenario: &Scenario) -> Option<String> {
+        claims::without_outages(self, scenario)
+    }
+
     /// The faults and figures of one run.
     #[doc(hidden)]
     #[must_use]
@@ -217,7 +223,7 @@ impl Tally {
     #[doc(hidden)]
     #[must_use]
     pub fn faults_met_nothing(&self) -> bool {
-        let effects = self.all_effects();
+        let effects = &self.effects;
         let has_met = |effect: &Effect| effect.overlapped > 0 && !effect.is_none();
         !effects.is_empty() && !effects.values().any(|(_, effect)| has_met(effect))
     }

@@ -15,6 +15,7 @@ use stormglass_core::time::{Duration, Time};
 use stormglass_core::trace::Record;
 use stormglass_core::verdict::Verdict;
 use stormglass_plan::change::Change;
+use stormglass_plan::configure::Configuration;
 use stormglass_plan::configure::SettingsSchema;
 use stormglass_plan::engine::Tracing;
 use stormglass_plan::operation::Op;
@@ -75,11 +76,7 @@ pub trait AnySystem: Send + Sync {
     ///
     /// # Errors
     /// If the system has no such setting or bug.
-    fn configure(
-        &self,
-        params: &toml::Table,
-        bug: Option<&str>,
-    ) -> Result<Arc<dyn ConfiguredSystem>, Problem>;
+    fn configure(&self, configuration: Configuration<'_>) -> Result<Arc<dyn ConfiguredSystem>, Problem>;
 
     /// Gives an operation of a saved plan its type. `path` is its place in the file.
     ///

@@ -9,7 +9,7 @@ use stormglass_core::real::Real;
 use stormglass_core::system::{Role, System};
 use stormglass_core::time::Duration;
 use stormglass_kernel::MonitoredRun;
-use stormglass_plan::change::Changes;
+
 use stormglass_plan::engine::Tracing;
 use stormglass_plan::plan::Plan;
 use stormglass_plan::probe::Probe;
@@ -68,7 +68,7 @@ where
         for (name, version) in &self.versions {
             version.check_cluster(&cluster).map_err(|needs| unfit_cluster(plan, Some(name), needs))?;
         }
-        Changes::of(&plan.params).check_for(&self.system, plan)
+        plan.changes.check_for(&self.system, plan)
     }
 
     fn evaluate(&self, plan: &Plan, run: &mut FinishedRun, wanted: &dyn Fn(&str) -> bool) {

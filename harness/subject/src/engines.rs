@@ -8,7 +8,7 @@ use std::sync::Arc;
 use stormglass_core::system::System;
 use stormglass_kernel::Kernel;
 use stormglass_plan::engine::{Engine, EngineFor, Run, Tracing};
-use stormglass_plan::kind::{Kind, OpenKind};
+use stormglass_plan::kind::OpenKind;
 use stormglass_plan::plan::Plan;
 use stormglass_plan::probe::Probe;
 use stormglass_plan::problem::Problem;
@@ -45,15 +45,9 @@ pub struct EngineInfo {
 }
 
 impl EngineInfo {
-    /// As [`EngineInfo::lacks_kind`], for the closed enum.
-    #[must_use]
-    pub fn lacks(&self, kind: Kind) -> Option<&'static str> {
-        self.lacks_kind(kind.open())
-    }
-
     /// Why this engine cannot inject faults of this kind; `None` if it can.
     #[must_use]
-    pub fn lacks_kind(&self, kind: OpenKind) -> Option<&'static str> {
+    pub fn lacks(&self, kind: OpenKind) -> Option<&'static str> {
         (self.lacks)(kind)
     }
 }
@@ -127,7 +121,7 @@ impl<S: System> Runners<S> {
             name: E::NAME,
             repeats: E::REPEATS,
             unavailable: engine.unavailable(),
-            lacks: Arc::new(move |kind| lacking.lacks_kind(kind)),
+            lacks: Arc::new(move |kind| lacking.lacks(kind)),
         });
         self.0.push(Runner {
             name: E::NAME,

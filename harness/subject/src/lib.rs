@@ -34,7 +34,6 @@ mod recovery_objective;
 mod serving;
 #[doc(hidden)]
 pub mod internal;
-mod compat;
 
 pub use any_system::{AnySystem, ConfiguredSystem, Detail};
 pub use engines::{AddEngines, EngineInfo, EngineSet, KernelOnly};

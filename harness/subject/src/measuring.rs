@@ -151,7 +151,7 @@ impl FinishedRun {
         let nodes = plan.cluster.nodes();
         let faults = self.injected_faults.iter().filter(|injected| !injected.on.is_empty()).map(|injected| {
             FaultSpan {
-                name: plan.faults[injected.fault].inject.open().name().to_owned(),
+                name: plan.faults[injected.fault].inject.name().to_owned(),
                 begin: injected.at,
                 end: injected.until.unwrap_or(self.stats.ended),
                 nodes: injected.on.iter().filter_map(|&index| nodes.get(index).copied()).collect(),

@@ -96,8 +96,8 @@ fn after_the_promised_time(
     // If the network still loses or reorders messages, one operation may fail by chance, or as many as did before without a fault.
     let links =
         || std::iter::once(&plan.network.link).chain(plan.network.links.iter().map(|link| &link.link));
-    let loss = links().map(|link| link.loss).max().filter(|loss| !loss.is_zero() && !plan.has_quiet_end());
-    let is_in_order = plan.has_quiet_end() && !Behaviours::of_format(plan.format).reorders_to_the_end;
+    let loss = links().map(|link| link.loss).max().filter(|loss| !loss.is_zero() && !plan.quiet_end);
+    let is_in_order = plan.quiet_end && !Behaviours::of_format(plan.format).reorders_to_the_end;
     let reorders = !is_in_order && links().any(|link| !link.reorder.is_zero());
     let tried = outline.operations().iter().filter(|operation| operation.invoked.at >= recovery.by).count();
     // A request that is still open may only have lost itself or its answer, and not have been repeated yet.

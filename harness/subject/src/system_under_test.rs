@@ -18,7 +18,8 @@ use stormglass_core::time::Time;
 use stormglass_core::verdict::Verdict;
 use stormglass_judges::vacuity;
 use stormglass_linearizability::{KvModel, linearizable};
-use stormglass_plan::change::Changes;
+use stormglass_plan::configure::Configuration;
+
 use stormglass_plan::configure::{SettingsSchema, configure, to_table};
 use stormglass_plan::engine::EngineFor;
 use stormglass_plan::operation::Op;
@@ -312,14 +313,10 @@ where
         &self.engines
     }
 
-    fn configure(
-        &self,
-        params: &toml::Table,
-        bug: Option<&str>,
-    ) -> Result<Arc<dyn ConfiguredSystem>, Problem> {
-        let system: S = configure(params, bug)?;
+    fn configure(&self, configuration: Configuration<'_>) -> Result<Arc<dyn ConfiguredSystem>, Problem> {
+        let system: S = configure(configuration.params, configuration.bug)?;
         Ok(Arc::new(Configured {
-            versions: Changes::of(params).configure(&system, params, bug)?,
+            versions: configuration.versions_of(&system)?,
             system,
             evaluation: self.evaluation.clone(),
             runners: self.runners.clone(),

@@ -48,7 +48,7 @@ fn case(scenario: &str) -> Box<dyn Case> {
 }
 
 fn plan(case: &dyn Case, seed: u64) -> OpenPlan {
-    case.start(Seed(seed)).unwrap().0.open().unwrap()
+    std::sync::Arc::unwrap_or_clone(case.start(Seed(seed)).unwrap().0)
 }
 
 fn digests(case: &dyn Case, seeds: Range<u64>, jobs: usize) -> Vec<u64> {

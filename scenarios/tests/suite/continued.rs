@@ -58,16 +58,16 @@ fn long_a_continued_copy_equals_a_run_from_the_start() {
         let case = library().load(name, &registry).unwrap().case(&registry).unwrap();
         for seed in (0..20).map(Seed) {
             let draws = &mut Draws::new(CausalId::root(seed, Purpose::Nemesis), Purpose::Nemesis);
-            let mut plans = [(); 2].map(|()| case.start(seed).unwrap().0.open().unwrap());
+            let mut plans = [(); 2].map(|()| Plan::clone(&case.start(seed).unwrap().0));
             let edited = draws.below(2) as usize;
             (0..draws.between(1, 2)).for_each(|_| edit(&mut plans[edited], draws));
             let until = plans[0].agrees_until(&plans[1]).min(plans[0].timeline.end);
-            let [one, other] = plans.map(|plan| std::sync::Arc::new(Plan::from(plan)));
+            let [one, other] = plans.map(std::sync::Arc::new);
             let system = systems
                 .iter()
                 .find(|it| it.name() == one.system)
                 .unwrap()
-                .configure(&one.params, None)
+                .configure(one.configuration())
                 .unwrap();
             let mut run = system.start(&one, Tracing::Off);
             if until == Time::ZERO {
@@ -85,10 +85,7 @@ fn long_a_continued_copy_equals_a_run_from_the_start() {
             }
             continued += 1;
             run.advance_to(until);
-            assert_eq!(
-                run.continue_with(&other).is_err(),
-                until == one.open().unwrap().agrees_until(&other.open().unwrap())
-            );
+            assert_eq!(run.continue_with(&other).is_err(), until == one.agrees_until(&other));
         }
     }
     assert!(continued > 90, "{continued}");

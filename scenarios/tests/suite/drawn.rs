@@ -31,12 +31,12 @@ pub(crate) fn storms() -> Vec<(Arc<dyn AnySystem>, Scenario)> {
 #[test]
 fn nodes_have_only_declared_roles() {
     for (system, storm) in storms() {
-        let configured = system.configure(&storm.params, None).unwrap();
+        let configured = system.configure(storm.configuration()).unwrap();
         let declared: BTreeSet<&str> = system.roles().iter().map(|role| role.0).collect();
         let mut played = BTreeSet::new();
         for seed in 0..3 {
             let plan = Arc::new(configured.draw(&storm, Seed(seed)).unwrap());
-            let drawn = system.configure(&plan.params, None).unwrap();
+            let drawn = system.configure(plan.configuration()).unwrap();
             let mut run = drawn.start(&plan, Tracing::Off);
             while run.step(plan.timeline.end) {
                 played.extend(
@@ -62,7 +62,7 @@ fn every_system_is_slow_on_slow_machines() {
             Scenario { nemesis: None, outages: None, faults: Vec::new(), phases: Phases::default(), ..storm };
         let slow = Fault::Slow(Slow { target: Target::All, factor: 1_000, step: Duration::ZERO });
         let slow = TimedFault::at(Duration::from_secs(2)).lasts(Duration::from_secs(8)).inject(slow);
-        let configured = system.configure(&calm.params, None).unwrap();
+        let configured = system.configure(calm.configuration()).unwrap();
         let run = |scenario: &Scenario| {
             let plan = Arc::new(configured.draw(scenario, Seed(1)).unwrap());
             configured.start(&plan, Tracing::Off).finish()
@@ -91,9 +91,9 @@ fn storm(system: &dyn AnySystem, setting: Option<(&str, &str)>) -> Scenario {
 
 /// Draws the plan of one seed, and checks that the system accepts its settings.
 fn drawn(system: &dyn AnySystem, scenario: &Scenario, seed: u64) -> Plan {
-    let configured = system.configure(&scenario.params, None).unwrap();
+    let configured = system.configure(scenario.configuration()).unwrap();
     let plan = configured.draw(scenario, Seed(seed)).unwrap();
-    system.configure(&plan.params, None).unwrap_or_else(|problem| panic!("{}: {problem}", system.name()));
+    system.configure(plan.configuration()).unwrap_or_else(|problem| panic!("{}: {problem}", system.name()));
     plan
 }
 
@@ -127,8 +127,7 @@ fn seeds_draw_settings_within_their_ranges() {
             system.drawn_settings().into_iter().map(|setting| (setting.name, setting.range)).collect();
         let mut values: BTreeMap<String, BTreeSet<String>> = BTreeMap::new();
         for seed in 0..500 {
-            for (setting, value) in by_path(drawn(system, &storm(system, None), seed).settings().into_owned())
-            {
+            for (setting, value) in by_path(drawn(system, &storm(system, None), seed).params) {
                 let within = match &ranges[&setting[..]] {
                     SettingRange::Span(range) => {
                         value.as_str().is_some_and(|text| range.contains(&text.parse::<Duration>().unwrap()))

@@ -76,14 +76,22 @@ operations = [
 fn a_system_that_had_no_time_to_recover_is_not_blamed() {
     let mut undecided = Vec::new();
     for (system, storm) in storms() {
-        let mut plan = system.configure(&storm.params, None).unwrap().draw(&storm, Seed(0)).unwrap();
-        let (configured, heal) = (system.configure(&plan.params, None).unwrap(), plan.timeline.settle);
+        let mut plan = system.configure(storm.configuration()).unwrap().draw(&storm, Seed(0)).unwrap();
+        let (configured, heal) = (system.configure(plan.configuration()).unwrap(), plan.timeline.settle);
         plan.timeline = Timeline { heal, end: heal + Duration::from_millis(1), ..plan.timeline };
         plan.operations.retain(|operation| operation.at < heal);
         for node in plan.cluster.nodes().to_vec().into_iter().take(4) {
             let inject = Fault::isolate(Target::Nodes(vec![node]));
             let at = plan.timeline.warm_up + Duration::from_millis(500);
-            plan.faults = vec![PlannedFault { id: 1, at, until: heal, operations: 0, inject }];
+            plan.faults = vec![PlannedFault {
+                id: 1,
+                at,
+                until: heal,
+                after: None,
+                ends_after: None,
+                operations: 0,
+                inject,
+            }];
             for verdict in configured.start(&Arc::new(plan.clone()), Tracing::Off).finish().verdicts {
                 assert!(!matches!(verdict, Verdict::Violated(_)), "{}, {node}: {verdict:?}", system.name());
                 undecided.push(format!("{verdict:?}"));

@@ -4,7 +4,7 @@
 use std::fs;
 
 use serde_json::Value;
-use stormglass_scenarios::{library, registry};
+use stormglass_scenarios::library;
 
 use crate::process::command;
 
@@ -17,16 +17,6 @@ const RELEASED: [&str; 3] = [
     concat!(env!("CARGO_MANIFEST_DIR"), "/../snapshots/releases/d007551/fleet"),
     concat!(env!("CARGO_MANIFEST_DIR"), "/../snapshots/releases/654261e6/fleet"),
 ];
-
-/// Workers read scenarios from the manifest, which is JSON.
-#[test]
-fn every_scenario_is_the_same_after_it_was_in_a_manifest() {
-    for name in [library().names().unwrap(), library().skipped()].concat() {
-        let scenario = library().load(&name, &registry()).unwrap().scenario;
-        let json = serde_json::to_string(&scenario).unwrap();
-        assert_eq!(scenario, serde_json::from_str(&json).unwrap(), "{name}");
-    }
-}
 
 /// A worker that does not find the planted bug has broken checks, or runs something else.
 #[test]

@@ -31,7 +31,6 @@ mod exits;
 mod false_alarms;
 mod features;
 mod fleet;
-mod former_names;
 mod formulas;
 mod generated_drills;
 mod generated_tables;

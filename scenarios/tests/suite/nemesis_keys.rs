@@ -105,7 +105,7 @@ fn the_effects_of_a_newer_kind_are_reported_and_so_is_their_absence() {
 fn timers_that_no_shape_follows_get_a_warning() {
     let (registry, library) = (registry(), library());
     let warns = |shapes: &[Shape]| {
-        let mut scenario = library.load("raft/storm", &registry).unwrap().scenario.open().unwrap();
+        let mut scenario = library.load("raft/storm", &registry).unwrap().scenario;
         let nemesis = scenario.nemesis.as_mut().unwrap();
         (nemesis.timers, nemesis.shapes) = (Some(vec![Duration::from_millis(200)]), Some(shapes.to_vec()));
         let case = registry.get("raft").unwrap().case(&scenario.into()).unwrap();
@@ -118,7 +118,7 @@ fn timers_that_no_shape_follows_get_a_warning() {
 fn a_profile_beside_a_list_of_kinds_gets_a_warning() {
     let (registry, library) = (registry(), library());
     let warns = |faults: Option<Vec<OpenKind>>| {
-        let mut scenario = library.load("lock/storm", &registry).unwrap().scenario.open().unwrap();
+        let mut scenario = library.load("lock/storm", &registry).unwrap().scenario;
         let nemesis = scenario.nemesis.as_mut().unwrap();
         (nemesis.profile, nemesis.faults, nemesis.except) = (Profile::Network, faults, Vec::new());
         let case = registry.get("lock").unwrap().case(&scenario.into()).unwrap();

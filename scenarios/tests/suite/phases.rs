@@ -20,7 +20,7 @@ use crate::drawn::storms;
 
 fn run(plan: Plan, tracing: Tracing) -> FinishedRun {
     let system = systems().into_iter().find(|system| system.name() == plan.system).unwrap();
-    system.configure(&plan.params, None).unwrap().start(&Arc::new(plan), tracing).finish()
+    system.configure(plan.configuration()).unwrap().start(&Arc::new(plan), tracing).finish()
 }
 
 fn records(plan: Plan) -> Vec<Record> {
@@ -45,7 +45,7 @@ fn timers(plan: Plan) -> BTreeMap<(Option<Address>, String), Vec<Time>> {
 fn no_periodic_timer_fires_at_the_same_times_in_two_seeds() {
     let (mut periodic, mut in_step) = (0, Vec::new());
     for (system, storm) in storms() {
-        let mut plan = system.configure(&storm.params, None).unwrap().draw(&storm, Seed(0)).unwrap();
+        let mut plan = system.configure(storm.configuration()).unwrap().draw(&storm, Seed(0)).unwrap();
         let constant = Latency::Constant(Duration::from_millis(1));
         (plan.faults, plan.operations, plan.network) = Default::default();
         (plan.network.link.latency, plan.disk.sync) = (constant.clone(), constant);
@@ -70,7 +70,15 @@ fn a_balancer_notices_a_lost_server_in_the_same_mean_time_whenever_it_is_lost() 
             let mut plan = Plan::quiet("balancing", Cluster::dense(2, 0), span, Seed(seed));
             plan.network.link.latency = Latency::Constant(Duration::from_micros(100));
             let inject = Fault::isolate(Target::Nodes(vec![NodeId(2)]));
-            plan.faults = vec![PlannedFault { id: 1, at, until: plan.timeline.heal, operations: 0, inject }];
+            plan.faults = vec![PlannedFault {
+                id: 1,
+                at,
+                until: plan.timeline.heal,
+                after: None,
+                ends_after: None,
+                operations: 0,
+                inject,
+            }];
             let down = records(plan).into_iter().find(|record| record.text.contains("up: false"));
             down.unwrap().at.since(at)
         };
@@ -122,7 +130,7 @@ fn lose_the_region_at(seconds: &[u64]) {
         let mut waits = Vec::new();
         for seed in 0..20 {
             let plan =
-                deployment.configure(&scenario.params, None).unwrap().draw(&scenario, Seed(seed)).unwrap();
+                deployment.configure(scenario.configuration()).unwrap().draw(&scenario, Seed(seed)).unwrap();
             let (clients, history) = (plan.cluster.clone(), run(plan, Tracing::Off).history.outline());
             for client in clients.clients() {
                 let mut own =

@@ -32,7 +32,7 @@ fn without_faults_every_action_succeeds_and_the_successor_takes_over() {
 fn profiles_corrupt_only_encoded_messages_with_checksums() {
     let raft = stormglass_consensus::systems().remove(0);
     let corrupts = |scenario: &Scenario| {
-        let system = raft.configure(&scenario.params, None).unwrap();
+        let system = raft.configure(scenario.configuration()).unwrap();
         let mut faults = (0..20).flat_map(|seed| system.draw(scenario, Seed(seed)).unwrap().faults);
         faults.any(|fault| fault.inject.kind() == Kind::Corrupt)
     };

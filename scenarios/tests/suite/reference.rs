@@ -53,7 +53,7 @@ fn the_reference_of_faults_is_up_to_date() {
     page += &format!("\n## Targets\n{}", table(["target", "meaning"], targets));
     let units = parameters::units().into_iter().map(|unit| [unit.name, unit.meaning, code(unit.examples)]);
     page += &format!("\n## Units\n{}", table(["unit", "meaning", "examples"], units));
-    let profiles = Profile::ALL.map(|profile| [format!("`{profile}`"), code(profile.all_kinds())]);
+    let profiles = Profile::ALL.map(|profile| [format!("`{profile}`"), code(profile.kinds())]);
     page += &format!("\n## Profiles\n{}", table(["profile", "faults"], profiles));
     assert_part("faults.md", &page);
 }

@@ -43,6 +43,8 @@ fn silenced(plan: &Plan) -> Arc<Plan> {
             id: u64::from(u32::MAX) + id,
             at,
             until,
+            after: None,
+            ends_after: None,
             operations: 0,
             inject: Fault::loss(Ratio::ONE),
         });

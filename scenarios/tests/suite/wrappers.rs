@@ -7,7 +7,6 @@ use stormglass::files::Source;
 use stormglass::plan::engine::Tracing;
 use stormglass::prelude::*;
 use stormglass::{Upgrade, linearizable_kv};
-use stormglass_deployment::Deployment;
 use stormglass_storage::volume::OnVolume;
 
 /// Its clients give up every request, and report that. Its monitor forbids it.
@@ -86,12 +85,4 @@ fn a_monitor_hears_clients_through_every_wrapper() {
     ] {
         assert!(checks.contains(&"never-quits".to_owned()), "{checks:?}");
     }
-}
-
-#[test]
-fn the_public_deployment_survives_the_loss_of_a_region() {
-    let drill = include_str!("../../deployment/region-loss.toml");
-    let lines = &drill[drill.find("[topology]").unwrap()..drill.find("[alerts]").unwrap()];
-    let lines = format!("params.replication = 'synchronous'\n{lines}");
-    assert_eq!(violated(linearizable_kv::<Deployment>(), &lines), [""; 0]);
 }

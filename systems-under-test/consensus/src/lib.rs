@@ -4,7 +4,6 @@
 //! depends only on `stormglass-core`, not on an engine, a scenario or a checker.
 
 pub mod raft;
-mod compat;
 
 // `drawn_in!` uses it.
 #[doc(hidden)]

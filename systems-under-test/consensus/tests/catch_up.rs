@@ -33,7 +33,15 @@ fn records_after_a_cut(seed: u64) -> Vec<Record> {
     let inject = Fault::isolate(Target::Nodes(vec![FOLLOWER]));
     let mut plan = Plan::quiet("raft", Cluster::dense(3, 4), Duration::from_secs(20), Seed(seed));
     plan.operations = (1..=ENTRIES).map(write).collect();
-    plan.faults = vec![PlannedFault { id: 1, at: at(0), until: healed, operations: 0, inject }];
+    plan.faults = vec![PlannedFault {
+        id: 1,
+        at: at(0),
+        until: healed,
+        after: None,
+        ends_after: None,
+        operations: 0,
+        inject,
+    }];
     plan.params.insert("max-entries-per-append".into(), 1.into());
     plan.params.insert("max-entries-in-flight".into(), 75.into());
     let system = RaftKv::deserialize(plan.params.clone()).unwrap();

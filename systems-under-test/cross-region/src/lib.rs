@@ -89,11 +89,9 @@ mod image;
 mod monitors;
 mod promises;
 mod system;
-mod compat;
 
 pub use bugs::CrossRegionBug;
 pub use command::RegionCommand;
-pub use compat::EachRegion;
 pub use conditions::conditions;
 pub use event::{Acknowledgement, StoreEvent};
 pub use image::{Image, Imager};

@@ -61,7 +61,7 @@ pub(crate) enum Event {
 
 /// A region, printed by name.
 #[derive(Clone, PartialEq, Eq, Serialize)]
-pub struct RegionName {
+pub(crate) struct RegionName {
     pub(crate) index: Region,
     pub(crate) name: String,
 }

@@ -42,10 +42,8 @@ mod metrics;
 mod conditions;
 mod bugs;
 mod no_effect;
-mod compat;
 
 pub use bugs::DeploymentBug;
-pub use compat::{Deployment, DeploymentClient, DeploymentNode, Event, Message, Settings, Timer};
 
 use std::sync::Arc;
 

@@ -26,7 +26,7 @@ mod figures;
 use stormglass_core::change::Order;
 use stormglass_core::excuse::Harm;
 use stormglass_cross_region::Mode;
-use stormglass_plan::change::{Change, Changes};
+use stormglass_plan::change::Change;
 use stormglass_subject::{
     FaultModel, Judgement, RecoveryObjective, SystemUnderTest, WholeRun, lost_kv_writes,
 };
@@ -76,8 +76,7 @@ fn linearizable(run: &Run<'_>) -> Judgement {
     let is_edit = |change: &Change| {
         matches!(Command::parse(Order::new(0, change.at, &change.words()), &layout), Ok(Command::Edit(..)))
     };
-    if (mode != Mode::ActiveActive || layout.stacks.len() == 1)
-        && Changes::of(&run.plan.params).steps.iter().any(is_edit)
+    if (mode != Mode::ActiveActive || layout.stacks.len() == 1) && run.plan.changes.steps.iter().any(is_edit)
     {
         return Judgement::linearizable_unless_retracted(run.history);
     }

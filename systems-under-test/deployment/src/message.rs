@@ -48,7 +48,7 @@ pub(crate) enum Message {
 
 /// The answer to a request.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub enum Answer {
+pub(crate) enum Answer {
     /// The store has executed it.
     Done(KvRet),
     /// Only for probes: the store of this region follows another one.

@@ -50,9 +50,7 @@ pub(crate) struct Settings {
     pub(crate) heartbeat: Duration,
     /// How many entries a replica of the store applies between two snapshots, which replace its log; a controller applies a sixteenth as many. With 0, their memory grows without end.
     pub(crate) snapshot_after: u32,
-    /// Whether nodes emit only the events that the types in `compat` have.
-    #[serde(skip)]
-    pub(crate) has_closed_events: bool,
+
     /// Whether the Raft of the directory uses pre-votes, and ignores candidates while it has a leader.
     pub(crate) pre_vote: bool,
     /// The period of the monitoring loop, and of the health checks of balancers.
@@ -128,7 +126,7 @@ impl Default for Settings {
             copy_age: None,
             heartbeat: Duration::from_millis(75),
             snapshot_after: 2_048,
-            has_closed_events: false,
+
             pre_vote: true,
             probe_interval: Duration::from_millis(250),
             detection: Duration::from_millis(1_500),

@@ -1,6 +1,6 @@
 //! The checks on histories of the lock service. Checks that need the order of the server's events are monitors.
 
-use crate::{Lock, compat};
+use crate::{Lock, migrations};
 use stormglass_consensus::raft::unused_when_embedded;
 use stormglass_judges::locks::{Holding, fenced_resource, fencing_tokens};
 use stormglass_subject::SystemUnderTest;
@@ -12,7 +12,7 @@ pub(crate) fn subject() -> SystemUnderTest<Lock> {
             let (servers, resources) = system.split(absence.cluster());
             absence.leaves_majority_of(servers) && absence.working(resources) == resources.len()
         })
-        .with_migrations(unused_when_embedded(compat::migrations(), Some("raft.")))
+        .with_migrations(unused_when_embedded(migrations::migrations(), Some("raft.")))
         .judged_by(
             "fencing-tokens",
             "a later acquisition has a greater token than an earlier one, and no two tokens are equal",

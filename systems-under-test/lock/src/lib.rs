@@ -41,12 +41,11 @@ mod conditions;
 mod bugs;
 mod monitors;
 mod judges;
-mod compat;
+mod migrations;
 
 pub use bugs::LockBug;
 pub use client::LockClient;
 #[doc(hidden)]
-pub use compat::{Session, Token};
 pub use event::{Event, Executed};
 pub use message::{Message, Timer};
 pub use node::LockNode;

@@ -21,7 +21,6 @@ pub mod active;
 pub mod chain;
 mod common;
 mod judges;
-mod compat;
 
 use std::sync::Arc;
 

@@ -57,7 +57,6 @@ mod bugs;
 mod monitors;
 
 pub use crate::common::ReplicaSet;
-pub use crate::compat::passive::*;
 pub use bugs::PassiveBug;
 pub use event::Event;
 pub use message::{Configuration, Message, ReplicaRole, Timer};

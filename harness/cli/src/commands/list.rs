@@ -164,7 +164,7 @@ fn faults() -> String {
 
 fn profiles() -> String {
     let rows = Profile::ALL.into_iter().map(|profile| {
-        let kinds: Vec<&str> = profile.all_kinds().map(OpenKind::name).collect();
+        let kinds: Vec<&str> = profile.kinds().map(OpenKind::name).collect();
         [profile.to_string(), kinds.len().to_string(), kinds.join(", ")]
     });
     columns(["profile", "kinds", "faults"], rows)

@@ -4,7 +4,6 @@ use std::io::Write;
 
 use stormglass_console::internal::beyond_promise;
 use stormglass_plan::boot;
-use stormglass_plan::scenario::OpenScenario;
 use stormglass_report::figures::with_unit;
 use stormglass_report::reach::Reached;
 use stormglass_report::table::fault_table;
@@ -75,7 +74,7 @@ fn tables(result: &SweepResult, app: &App, Shown { faults, details }: Shown) -> 
     }
     tables
         .extend(tally.searched().filter(|_| !tally.settled()).map(|counts| ("search", format!(" {counts}"))));
-    if faults && !tally.all_effects().is_empty() {
+    if faults && !tally.effects.is_empty() {
         tables.push(("faults", fault_table(tally)));
     }
     tables.extend(tally.availability.as_ref().map(|availability| ("availability", availability.page())));
@@ -98,10 +97,9 @@ fn further_tables(
         tables.push(("reach", if is_drill { reached.table_of_drill() } else { reached.table() }));
     }
     tables.extend(tally.figures.code_table().map(|table| ("code", table)));
-    let shares = |it: OpenScenario| {
-        it.nemesis.is_some_and(|it| it.shares_boots != Some(false)) && !it.phases.warm_up.is_zero()
-    };
-    if tally.runs > 1 && boot::are_shared(facts) && scenario.open().is_ok_and(shares) {
+    let shares = scenario.nemesis.as_ref().is_some_and(|it| it.shares_boots != Some(false))
+        && !scenario.phases.warm_up.is_zero();
+    if tally.runs > 1 && boot::are_shared(facts) && shares {
         let note = format!(
             " each {} seeds share one first start; `--set nemesis.shares-boots=false` tests one for each seed",
             boot::GROUP

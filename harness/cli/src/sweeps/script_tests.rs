@@ -30,7 +30,7 @@ pub(crate) fn load(
     tests: &[String],
     registry: &Registry,
 ) -> Result<Vec<Loaded>, UsageError> {
-    if !loaded.scenario.open().is_ok_and(|it| it.script.is_some()) {
+    if loaded.scenario.script.is_none() {
         let name = &loaded.scenario.name;
         return Err(UsageError::new(format!(
             "`{name}` has no table `[script]`, which `--script-test` needs"

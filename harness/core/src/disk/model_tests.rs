@@ -47,7 +47,7 @@ fn bit_rot_hits_only_the_live_file_and_each_bit_once() {
 fn bit_rot_in_format_1_counts_only_hits_of_the_live_file() {
     let mut hits = 0;
     for seed in 0..400 {
-        let mut disk = Disk::of_format_1();
+        let mut disk = Disk::behaving(crate::behaviours::Behaviours::of_format(1));
         (0..4).for_each(|_| _ = store(&mut disk, &[0; 64]));
         assert_eq!(disk.flip_bits(1, &mut draws(seed)), ones(&disk));
         hits += ones(&disk);
@@ -102,7 +102,10 @@ fn survivors(empty: &Disk) -> BTreeSet<Vec<u8>> {
 #[test]
 fn a_failed_sync_keeps_any_subset_of_its_sectors() {
     assert_eq!(survivors(&Disk::new()).len(), 8);
-    assert_eq!(survivors(&Disk::of_format_1()), BTreeSet::from([vec![0; 3]]));
+    assert_eq!(
+        survivors(&Disk::behaving(crate::behaviours::Behaviours::of_format(1))),
+        BTreeSet::from([vec![0; 3]])
+    );
 }
 
 #[test]
@@ -122,7 +125,9 @@ fn a_failed_sync_of_the_directory_keeps_any_prefix_of_its_changes() {
 
 #[test]
 fn a_later_write_to_a_failed_page_makes_all_of_it_durable() {
-    for (mut disk, expected) in [(Disk::new(), b"AABB"), (Disk::of_format_1(), b"..BB")] {
+    for (mut disk, expected) in
+        [(Disk::new(), b"AABB"), (Disk::behaving(crate::behaviours::Behaviours::of_format(1)), b"..BB")]
+    {
         let file = store(&mut disk, b"....");
         disk.write(file, 0, b"AA").unwrap();
         sync(&mut disk, SyncTarget::File(file), SyncFate::Failed);
@@ -214,7 +219,7 @@ fn a_full_disk_rejects_exactly_the_writes_into_holes() {
 
 #[test]
 fn holes_have_space_in_format_1() {
-    let mut disk = Disk::of_format_1();
+    let mut disk = Disk::behaving(crate::behaviours::Behaviours::of_format(1));
     let file = store(&mut disk, &[]);
     disk.set_len(file, 4_096).unwrap();
     disk.add_fault(DiskFault::new(1, cause(1), DiskFaultKind::Full));

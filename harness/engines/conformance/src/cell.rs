@@ -67,7 +67,7 @@ impl Cell {
             (Verdict::Violated(_), _) => CellResult::Violated(check()),
             (Verdict::Unknown(_), _) => CellResult::Unknown(check()),
         };
-        let effect = |kind| report.all_effects().get(&kind).map(|(_, effect)| *effect).unwrap_or_default();
+        let effect = |kind| report.effects.get(&kind).map(|(_, effect)| *effect).unwrap_or_default();
         Cell { result, effect: kind.map(effect), note: String::new(), evidence: report.verdict.to_string() }
     }
 

@@ -58,7 +58,7 @@ pub fn scenarios() -> Vec<Scenario> {
     let read = |name: String| library.load(&name, &registry).unwrap_or_else(|mistake| panic!("{mistake}"));
     let scenarios = names.into_iter().map(|name| read(name).scenario);
     let fits = |scenario: &Scenario| {
-        Changes::of(&scenario.params).steps.is_empty() && scenario.phases.chaos.as_millis() < 3_600_000
+        scenario.changes.steps.is_empty() && scenario.phases.chaos.as_millis() < 3_600_000
     };
     scenarios.filter(fits).filter(|scenario| scenario.expect.is_ok() || scenario.bug.is_some()).collect()
 }

@@ -67,12 +67,10 @@ mod shared_run;
 mod encoding;
 mod host_driver;
 mod thread;
-mod compat;
 
 pub use application::{Application, BoxError, TEST_NETWORK};
 pub use background::run_with_background;
 pub use clock::{Clock, STARTUP_TIME};
-pub use compat::root::*;
 pub use disk::HostDisk;
 pub use encoding::{decode, encode};
 pub use host::{ClientHost, Host, ServerHost};

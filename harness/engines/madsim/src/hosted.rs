@@ -12,6 +12,7 @@ mod run;
 
 use std::sync::Arc;
 
+use stormglass_core::facts::Facts;
 use stormglass_engine_driver::{Application, Hosted, REAL_TIME_LIMIT, run_on_own_thread};
 use stormglass_plan::engine::{Engine, EngineFor, Run, Tracing};
 use stormglass_plan::kind::Kind;
@@ -55,7 +56,8 @@ fn lacks(kind: Kind) -> Option<&'static str> {
         Kind::Reset => Some("connections on madsim break only when one end crashes"),
         Kind::Slow => Some("virtual time does not advance while a program works on madsim"),
         Kind::ClockDrift => Some("all hosts on madsim share one clock for timers"),
-        _ => None,
+        Kind::Only => Some("the messages of an application have no names"),
+_ => kind.unfit(Facts::default()),
     }
 }
 

@@ -26,7 +26,7 @@ use std::time::Duration;
 use stormglass_core::system::System;
 use stormglass_engine_driver::{REAL_TIME_LIMIT, RunFn, run_on_own_thread};
 use stormglass_plan::engine::{Engine, Run, Tracing};
-use stormglass_plan::kind::{Kind, OpenKind};
+use stormglass_plan::kind::Kind;
 use stormglass_plan::plan::Plan;
 
 pub use hosted::MadsimHosts;
@@ -62,9 +62,7 @@ impl Engine for Madsim {
         None
     }
 
-    fn lacks_kind(&self, _kind: OpenKind) -> Option<&'static str> {
-        None
-    }
+    
 
     fn unavailable(&self) -> Option<&'static str> {
         missing_flag()
@@ -82,9 +80,7 @@ impl Engine for MadsimConnections {
         None
     }
 
-    fn lacks_kind(&self, _kind: OpenKind) -> Option<&'static str> {
-        None
-    }
+    
 
     fn unavailable(&self) -> Option<&'static str> {
         missing_flag()

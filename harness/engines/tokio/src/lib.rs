@@ -14,7 +14,7 @@ use std::time::Duration;
 use stormglass_core::system::System;
 use stormglass_engine_driver::{REAL_TIME_LIMIT, run_on_own_thread};
 use stormglass_plan::engine::{Engine, Run, Tracing};
-use stormglass_plan::kind::{Kind, OpenKind};
+use stormglass_plan::kind::Kind;
 use stormglass_plan::plan::Plan;
 
 /// The engine.
@@ -47,9 +47,7 @@ impl Engine for Tokio {
         None
     }
 
-    fn lacks_kind(&self, _kind: OpenKind) -> Option<&'static str> {
-        None
-    }
+    
 
     fn run<S: System>(&self, system: &S, plan: &Arc<Plan>, tracing: Tracing) -> Run<S::Op, S::Ret> {
         self.run_within(REAL_TIME_LIMIT, system, plan, tracing)

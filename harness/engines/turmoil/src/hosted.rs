@@ -8,6 +8,7 @@ use std::rc::Rc;
 use std::sync::Arc;
 use std::time::{Duration, SystemTime};
 
+use stormglass_core::facts::Facts;
 use stormglass_core::cluster::Cluster;
 use stormglass_core::random::CausalId;
 use stormglass_core::time::Time;
@@ -88,7 +89,8 @@ fn lacks(kind: Kind) -> Option<&'static str> {
         }
         Kind::Corrupt => Some("TCP detects corrupted segments and sends them again; use `loss` instead"),
         Kind::Duplicate => Some("TCP ignores duplicate segments, and turmoil cannot duplicate datagrams"),
-        _ => None,
+        Kind::Only => Some("the messages of an application have no names"),
+_ => kind.unfit(Facts::default()),
     }
 }
 

@@ -50,7 +50,6 @@ mod run;
 mod seeding;
 pub mod task;
 #[cfg(feature = "http")]
-mod compat;
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -58,7 +57,7 @@ use std::time::Duration;
 use stormglass_core::system::System;
 use stormglass_engine_driver::{REAL_TIME_LIMIT, run_with_exit};
 use stormglass_plan::engine::{Engine, Run, Tracing};
-use stormglass_plan::kind::{Kind, OpenKind};
+use stormglass_plan::kind::Kind;
 use stormglass_plan::plan::Plan;
 use stormglass_plan::probe::Probe;
 
@@ -105,9 +104,7 @@ impl Engine for Turmoil {
         None
     }
 
-    fn lacks_kind(&self, _kind: OpenKind) -> Option<&'static str> {
-        None
-    }
+    
 
     fn run<S: System>(&self, system: &S, plan: &Arc<Plan>, tracing: Tracing) -> Run<S::Op, S::Ret> {
         self.run_within(REAL_TIME_LIMIT, system, plan, tracing)

@@ -62,9 +62,7 @@ impl Candidates<'_> {
             return (Attempt { finding: None, work: RUN_COST }, None);
         };
         let leaves_promise = !trial.unpromised().is_empty() && self.trial.unpromised().is_empty();
-        if leaves_promise
-            || check_plan(&*trial.setup.subject, &*trial.system, &trial.plan, &trial.closed).is_err()
-        {
+        if leaves_promise || check_plan(&*trial.setup.subject, &*trial.system, &trial.plan).is_err() {
             return (Attempt { finding: None, work: 0 }, None);
         }
         let CheckResult { finding, identity, failed, cause, mut work, observed } =

@@ -287,7 +287,7 @@ mod tests {
         let at = plan.faults[0].at;
         let (on, id) = (on.to_vec(), CausalId::from_u64(1));
         let injected = InjectedFault { fault: 0, at, until: None, id, on, effect: Effect::default() };
-        connected(&plan.open().unwrap(), &[injected], downs, at)
+        connected(&plan, &[injected], downs, at)
     }
 
     /// The expected values were computed by hand.

@@ -89,9 +89,9 @@ impl Checkpoints {
         let usable = self.copies.partition_point(|(_, copy)| copy.now() <= last);
         let continued = self.copies[..usable].last().and_then(|(_, copy)| {
             let mut run = copy.copy();
-            run.continue_with(&trial.closed).ok().map(|()| run)
+            run.continue_with(&trial.plan).ok().map(|()| run)
         });
-        let mut run = continued.unwrap_or_else(|| trial.system.start(&trial.closed, Tracing::Off));
+        let mut run = continued.unwrap_or_else(|| trial.system.start(&trial.plan, Tracing::Off));
         let before = run.stats().events;
         run.run_until(last);
         if !run.verdicts().is_empty() {
@@ -119,7 +119,7 @@ impl Checkpoints {
 pub(crate) fn are_copies_faithful(trial: &Trial, cost: u64) -> bool {
     let system = &*trial.system;
     let test = || {
-        let mut run = system.start(&trial.closed, Tracing::Off);
+        let mut run = system.start(&trial.plan, Tracing::Off);
         while run.stats().events < cost / 2 && run.step(Time::MAX) {}
         let copy = fresh_thread::can_copy(system).then(|| run.copy())?;
         let [one, other] =

@@ -47,7 +47,7 @@ pub struct Minimized {
     pub change: Change,
     /// The violation, which is the same as before.
     pub signature: Signature,
-    /// The kinds of the remaining faults, as far as the closed enum has them.
+    /// The kinds of the remaining faults.
     pub kinds: BTreeSet<Kind>,
     /// How many candidates were run.
     pub runs: u64,
@@ -230,8 +230,7 @@ impl Minimizing<'_> {
             ..small
         };
         let report = Report { trace: None, ..run_catching_panics(&small, Tracing::On)? };
-        let file =
-            stormglass_files::to_toml(&small.closed).map_err(|why| Problem::new("", why.to_string()))?;
+        let file = stormglass_files::to_toml(&small.plan).map_err(|why| Problem::new("", why.to_string()))?;
         self.minimized(smallest, &small, (report, file), None)
     }
 
@@ -245,7 +244,7 @@ impl Minimizing<'_> {
     }
 
     fn trial_of(&self, Smallest { plan, .. }: &Smallest) -> Result<Trial, Problem> {
-        Ok(self.trial.with_plan(Arc::new(plan.open()?))?.checked_by(plan.checks.clone()))
+        Ok(self.trial.with_plan(Arc::new(plan.clone()))?.checked_by(plan.checks.clone()))
     }
 
     const fn forks(&self, min: u64) -> Forks<'_> {
@@ -273,7 +272,7 @@ impl Minimizing<'_> {
         Ok(Minimized {
             change: Change { before: size(self.trial)?, after: size(small)? },
             signature: smallest.finding.signature,
-            kinds: small.plan.faults.iter().filter_map(|fault| fault.inject.kind().closed()).collect(),
+            kinds: small.plan.faults.iter().map(|fault| fault.inject.kind()).collect(),
             runs: smallest.runs,
             ended: smallest.ended,
             report,

@@ -140,7 +140,7 @@ fn search(trial: &Trial, drawn: Option<Report>) -> Result<(Counted, Report), Pro
 
 /// The seed has injected the faults of its drawn run, so the report counts those. A run that has panicked has no such counts.
 fn copy_faults(drawn: &Report, report: &mut Report) {
-    let is_of_faults = |it: &Figure| matches!(it.key(), Key::Effect { .. } | Key::Cases { of: TARGETS, .. });
+    let is_of_faults = |it: &Figure| matches!(it.key(), Key::Cases { of: TARGETS, .. });
     if !drawn.effects.is_empty() {
         (report.faults, report.effects) = (drawn.faults, drawn.effects.clone());
         report.figures.retain(|it| !is_of_faults(it));

@@ -55,8 +55,6 @@ use recorder::Recorder;
 use snapshots::Snapshots;
 use survey::Survey;
 
-pub use crate::compat::recording::*;
-
 /// A run with at most this many events is recorded whole.
 const SHORT: u64 = 50_000;
 
@@ -193,7 +191,7 @@ pub(crate) fn record(mut trial: Trial, messages: Messages) -> Result<(Recording,
     if !is_whole {
         let report = run_catching_panics(trial, Tracing::Off)?;
         if (messages != Messages::Selected || report.stats.events > SHORT)
-            && let Ok(simulation) = catch_panic(|| start_again(&trial.system, &trial.closed, Tracing::Off))
+            && let Ok(simulation) = catch_panic(|| start_again(&trial.system, &trial.plan, Tracing::Off))
         {
             return Ok(record_excerpts([trial, described], report, simulation, messages));
         }
@@ -204,7 +202,7 @@ pub(crate) fn record(mut trial: Trial, messages: Messages) -> Result<(Recording,
     let mut survey = Survey::new(report.stats.events);
     let simulation = with_logs(trial, Tracing::On, |logs| {
         // The report already contains the panic of a constructor.
-        let mut simulation = catch_panic(|| start_again(&trial.system, &trial.closed, Tracing::On)).ok()?;
+        let mut simulation = catch_panic(|| start_again(&trial.system, &trial.plan, Tracing::On)).ok()?;
         logs.into_iter().for_each(|logs| simulation.record_logs(logs));
         while recorder.step(&mut *simulation, plan.timeline.end) {
             survey.note_step(&*simulation);
@@ -256,7 +254,7 @@ fn record_spans(
     let snapshots = Snapshots::of_excerpts(report, plan.cluster.len(), steps);
     let mut recorder = Recorder::new(plan, messages, snapshots, Tidier::new(&*trial.setup.subject));
     let (simulation, recorded) = with_logs(trial, Tracing::On, |logs| {
-        let mut simulation = start_again(&trial.system, &trial.closed, Tracing::On);
+        let mut simulation = start_again(&trial.system, &trial.plan, Tracing::On);
         let recorded = recorder.record_spans(&mut *simulation, spans, logs.as_ref());
         (simulation, recorded)
     });
@@ -265,7 +263,7 @@ fn record_spans(
 
 /// Empty if a monitor panics when the run stops. The report already contains that panic.
 fn traffic(trial: &Trial, simulation: Box<dyn Simulation>) -> Traffic {
-    let plan = &*trial.closed;
+    let plan = &*trial.plan;
     let run = catch_panic(|| simulation.stop()).ok().filter(|_| trial.setup.subject.has_requests());
     run.map(|run| Traffic::of(plan, &run.request_results(plan))).unwrap_or_default()
 }

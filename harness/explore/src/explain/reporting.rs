@@ -8,7 +8,7 @@ use stormglass_core::random::Seed;
 use stormglass_core::sorted::SortedSet;
 use stormglass_core::time::Time;
 use stormglass_core::verdict::{Verdict, Violation};
-use stormglass_plan::effect::{Effects, to_closed};
+use stormglass_plan::effect::Effects;
 use stormglass_plan::engine::{Effect, Tracing};
 use stormglass_plan::internal::ViolationDetails;
 use stormglass_plan::plan::{OpenPlan, Plan};
@@ -66,7 +66,7 @@ impl Repeatable for Trial {
                     events: &events,
                     contrast: &contrast,
                     details: &ViolationDetails::of(violation, &run.figures),
-                    vocabulary: &self.setup.subject.vocabulary(&self.closed),
+                    vocabulary: &self.setup.subject.vocabulary(&self.plan),
                     names: &self.host_names(),
                 };
                 timeline::with_story(timeline::of_system(&*self.setup.subject, violation, &run), story)
@@ -88,7 +88,7 @@ impl Repeatable for Trial {
         for event in &mut events {
             timeline::output_as_log(&*self.setup.subject, event);
         }
-        run.figures.extend(stormglass_plan::outages::Outages::figure(&self.closed));
+        run.figures.extend(stormglass_plan::outages::Outages::figure(&self.plan));
         written_faults::count_targets(plan, &run.injected_faults, &mut run.figures);
         run.figures.extend(self.modes.figures());
         run.figures.extend(self.host_names().figure());
@@ -99,12 +99,12 @@ impl Repeatable for Trial {
             stats: run.stats,
             invoked: operations.len(),
             succeeded: operations.iter().filter(|operation| operation.outcome.ok().is_some()).count(),
-            effects: to_closed(effects, &mut run.figures),
+            effects,
             common_figures: measures.as_ref().filter(|_| self.setup.subject.has_requests()).map_or(
                 Vec::new(),
                 |measures| {
                     figures::common(
-                        &described.closed,
+                        &described.plan,
                         &outline,
                         measures.as_ref().ok(),
                         self.setup.subject.finds_losses(),
@@ -129,7 +129,7 @@ impl Repeatable for Trial {
 
     fn start(&self) -> Result<(Arc<Plan>, Box<dyn Simulation>), Problem> {
         self.setup.needs_kernel("scraped")?;
-        Ok((run::described(self).closed.clone(), run::start(self, Tracing::Off)))
+        Ok((run::described(self).plan.clone(), run::start(self, Tracing::Off)))
     }
 }
 

@@ -60,8 +60,7 @@ impl Prepared {
     }
 
     fn may_end_early(&self, trial: &Trial, seed: Seed) -> bool {
-        let (PlanSource::Scenario(scenario, _), plan, facts) =
-            (&self.source, &trial.plan, trial.system.facts())
+        let (PlanSource::Scenario(scenario), plan, facts) = (&self.source, &trial.plan, trial.system.facts())
         else {
             return false;
         };

@@ -48,7 +48,7 @@ impl SingleCheckRun {
 /// Runs a plan until the check of this name is violated, or to the end.
 pub(crate) fn run_single_check(trial: &Trial, check: &str) -> SingleCheckRun {
     if trial.setup.engine.is_none() {
-        return continue_single_check(trial, check, || trial.system.start(&trial.closed, Tracing::Off));
+        return continue_single_check(trial, check, || trial.system.start(&trial.plan, Tracing::Off));
     }
     run_on_other_engine(trial, Probe::default())
 }

@@ -185,7 +185,6 @@ fn lines(items: &[Item], run: &TracedRun<'_>) -> Vec<Line> {
 /// nodes report is shown once.
 #[must_use]
 pub fn milestones(trace: &Trace, plan: &Plan, faults: &[InjectedFault], phrases: &[String]) -> Vec<Line> {
-    let Ok(plan) = &plan.open() else { return Vec::new() };
     let (mut lines, mut shown) = (Vec::new(), Vec::new());
     for record in trace.records.iter().skip_while(|record| record.kind != Kind::Fault) {
         let text = match record.kind {
@@ -224,7 +223,7 @@ pub struct LastSteps {
 /// `None` if no step panics, or the engine is not the kernel.
 pub(crate) fn last_steps(trial: &Trial) -> Option<LastSteps> {
     let look = |simulation: &mut dyn Simulation, at| steps_before_panic(trial, simulation, at);
-    trial.setup.engine.is_none().then(|| until_panic(&*trial.system, &trial.closed, || {}, look))?
+    trial.setup.engine.is_none().then(|| until_panic(&*trial.system, &trial.plan, || {}, look))?
 }
 
 fn steps_before_panic(trial: &Trial, simulation: &mut dyn Simulation, at: Time) -> LastSteps {

@@ -21,7 +21,7 @@ use crate::prepare::Trial;
 const AT_ONCE: Duration = Duration::from_secs(1);
 
 pub(super) fn judge(trial: &Trial, run: &mut FinishedRun, outline: &Outline, verdicts: &mut Vec<Verdict>) {
-    let (plan, bounds) = (&*trial.closed, trial.plan.availability.as_ref());
+    let (plan, bounds) = (&*trial.plan, trial.plan.availability.as_ref());
     let is_promised = || run.figures.iter().any(|it| it.name == Measures::RTO && it.at_most.is_some());
     let endless = &trial.setup.written.endless_faults;
     if endless.is_empty() || !verdicts.is_empty() || bounds.is_none() && !is_promised() {
@@ -69,7 +69,7 @@ pub(super) fn judge_unseen_end(
     measures: &Measures,
     verdicts: &mut Vec<Verdict>,
 ) {
-    let plan = &*trial.closed;
+    let plan = &*trial.plan;
     let Some((bounds, most)) = plan.availability.as_ref().and_then(|it| Some((it, it.unavailable_at_most?)))
     else {
         return;

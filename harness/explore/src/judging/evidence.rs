@@ -30,7 +30,7 @@ pub const ASSERTIONS: &str = "assertions";
 /// Adds the evidence to the figures of the run. Its verdicts are those that count. A failure that `is_accepted` explains what the run lacks.
 pub(crate) fn record(trial: &Trial, judged: &mut JudgedRun, is_accepted: bool) {
     let JudgedRun { run, outline, verdicts, streams, .. } = &*judged;
-    let (incidents, mut figures) = (incidents(&trial.closed, run), Vec::new());
+    let (incidents, mut figures) = (incidents(&trial.plan, run), Vec::new());
     let requests = outline.operations().iter().filter(|it| it.op != NO_REQUEST).count();
     Topic::Run.claim(REQUESTS, &mut figures).judged(requests, "requests");
     objectives::record(trial, judged, &incidents, &mut figures);

@@ -47,7 +47,7 @@ impl Ground {
 
     pub(super) fn scenario(&self) -> Option<&OpenScenario> {
         match &self.scenario.as_ref()?.source {
-            PlanSource::Scenario(scenario, _) => Some(scenario),
+            PlanSource::Scenario(scenario) => Some(scenario),
             PlanSource::Plan(..) => None,
         }
     }
@@ -107,7 +107,7 @@ impl Ground {
     pub(super) fn start(&self) -> Time {
         let plan = self.plan();
         let changes = plan.changes.steps.iter().map(|it| it.at);
-        let fixed = changes.chain(self.exact.setup.subject.last_fixed_time(&self.exact.closed));
+        let fixed = changes.chain(self.exact.setup.subject.last_fixed_time(&self.exact.plan));
         fixed.fold(
             plan.boot.as_ref().map_or(Time::ZERO, |boot| boot.until.min(first_planned(plan))),
             Time::max,

@@ -4,8 +4,9 @@ use stormglass_core::id::NodeId;
 use stormglass_core::system::Role;
 use stormglass_core::time::{Duration, Time};
 use stormglass_files::plan_file::internal::OperationLine;
+use stormglass_plan::fault::TargetNode;
 use stormglass_plan::fault::{OpenFault, Target};
-use stormglass_plan::internal::points::{Point, Reached, TargetNode, nodes_of, target_of};
+use stormglass_plan::internal::points::{Point, Reached};
 use stormglass_plan::plan::OpenPlannedFault;
 use stormglass_plan::trigger::{NodeChoice, NodeEvent, Stage, Trigger};
 
@@ -248,7 +249,9 @@ impl Rewriter<'_> {
                 self.form.names.entry(name.clone()).or_insert(choice);
                 nodes.push(TargetNode::Named(name));
             }
-            *target = Some(target_of(&nodes)).filter(|it| nodes_of(it).is_some()).unwrap_or(target.clone());
+            if let listed @ Target::Listed(_) = Target::of_nodes(nodes) {
+                *target = listed;
+            }
         }
     }
 

@@ -4,7 +4,7 @@ use stormglass_core::numbered::sort_by_number;
 use stormglass_core::system::Role;
 use stormglass_core::time::{Duration, Time};
 use stormglass_plan::fault::Target;
-use stormglass_plan::internal::points::{Point, nodes_of};
+use stormglass_plan::internal::points::Point;
 
 use stormglass_plan::plan::{OpenPlannedFault, Timeline};
 use stormglass_plan::trigger::{NodeEvent, Stage, Trigger};
@@ -36,7 +36,7 @@ pub(super) fn forms(ground: &Ground, run: &Outcome) -> Vec<Form> {
         let all = scenario
             .nemesis
             .as_ref()
-            .map(|it| it.faults.clone().unwrap_or_else(|| it.profile.all_kinds().collect()));
+            .map(|it| it.faults.clone().unwrap_or_else(|| it.profile.kinds().collect()));
         forms.extend(all.map(|kinds| Form { seeds_with: Some(kinds), ..Form::default() }));
     }
     if ground.is_costly() && ground.has_premise() {
@@ -133,8 +133,8 @@ fn generalized(ground: &Ground, run: &Outcome, fault: &OpenPlannedFault) -> Open
         } else {
             None
         };
-        *target = match (nodes_of(target), single.and_then(|index| *roles.get(index)?)) {
-            (Some(named), _) => Target::Random(named.len() as u32),
+        *target = match (&*target, single.and_then(|index| *roles.get(index)?)) {
+            (Target::Listed(named), _) => Target::Random(named.len() as u32),
             _ if single.is_some() && single == answerer => Target::One,
             (_, Some(Role::LEADER)) => Target::Leader,
             (_, Some(Role::FOLLOWER)) => Target::Follower,

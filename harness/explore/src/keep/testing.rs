@@ -274,9 +274,9 @@ impl FailedRun {
             FormName::Seeds => format!("run {} of its scenario", run + 1),
             FormName::Storm => format!("run {} of its narrow storm", run + 1),
         };
-        let Trial { mut setup, system, plan, closed, .. } = trial;
+        let Trial { mut setup, system, plan, .. } = trial;
         setup.promises = Arc::default();
-        let source = PlanSource::Plan(plan, closed);
+        let source = PlanSource::Plan(plan);
         FailedRun {
             case: Box::new(Prepared {
                 setup,
@@ -306,11 +306,10 @@ fn following(
     checksums: &toml::Table,
 ) -> Result<(Regression, Vec<String>), Diagnostics> {
     let subject = &scenario.setup.subject;
-    let mut closed = source.plan_with(&[subject.name()], &|op, path| subject.read_operation(op, path))?;
-    let warnings = subject.migrations().apply_to_plan(&mut closed);
-    let mut plan = closed.open().map_err(|problem| source.diagnose(&problem))?;
+    let mut plan = source.plan_with(&[subject.name()], &|op, path| subject.read_operation(op, path))?;
+    let warnings = subject.migrations().apply_to_plan(&mut plan);
     let mut followed = match &scenario.source {
-        PlanSource::Scenario(scenario, _) => settings::follow(&mut plan, scenario, checksums),
+        PlanSource::Scenario(scenario) => settings::follow(&mut plan, scenario, checksums),
         PlanSource::Plan(..) => Vec::new(),
     };
     let mut saved = Saved::of(subject, plan.clone().into(), warnings.clone());

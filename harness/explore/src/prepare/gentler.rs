@@ -41,7 +41,7 @@ impl Trial {
     /// What the plan assumes beyond everyday faults. A harsh disk shows only at a power loss, and what the budget always spares never happens.
     pub(crate) fn assumptions(&self) -> Vec<Assumption> {
         let plan = &*self.plan;
-        let may_destroy = !plan.budget.is_declared() || self.system.may_lose_a_copy(&self.closed);
+        let may_destroy = !plan.budget.is_declared() || self.system.may_lose_a_copy(&self.plan);
         let errors = self.kinds(&|it| is_disk_error(it.kind()) && (may_destroy || !it.kind().destroys()));
         let mut all: Vec<Assumption> = errors.into_iter().map(Assumption::DiskError).collect();
         if let Some(first) = plan.faults.iter().find(|fault| loses_power(&fault.inject)) {
@@ -113,7 +113,7 @@ impl Trial {
     /// The trial of such a plan; `None` if the system or the engine cannot run it.
     pub(crate) fn gentler(&self, plan: Arc<OpenPlan>) -> Option<Trial> {
         let trial = Trial { modes: self.modes.clone(), ..self.with_plan(plan).ok()? };
-        check_plan(&*trial.setup.subject, &*trial.system, &trial.plan, &trial.closed).ok()?;
+        check_plan(&*trial.setup.subject, &*trial.system, &trial.plan).ok()?;
         support::check(&trial, true).ok().map(|()| trial)
     }
 

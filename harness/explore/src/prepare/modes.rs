@@ -6,8 +6,9 @@ use stormglass_core::facts::Facts;
 use stormglass_core::figure::Figure;
 use stormglass_core::random::Seed;
 use stormglass_core::reach::Reach;
+use stormglass_plan::configure::Configuration;
 use stormglass_plan::problem::Problem;
-use stormglass_plan::scenario::{OpenScenario, Scenario};
+use stormglass_plan::scenario::OpenScenario;
 use stormglass_subject::AnySystem;
 
 use super::Prepared;
@@ -17,7 +18,8 @@ const SEEDS: u64 = 200;
 
 /// Checks the settings of each mode.
 pub(super) fn check(system: &dyn AnySystem, scenario: &OpenScenario, facts: Facts) -> Result<(), Problem> {
-    let configure = |scenario: OpenScenario| system.configure(&Scenario::from(scenario).params, None);
+    let configure =
+        |scenario: OpenScenario| system.configure(Configuration { bug: None, ..scenario.configuration() });
     for (group, modes) in &scenario.modes {
         for (name, mode) in modes {
             let name = format!("{group}.{name}");
@@ -54,7 +56,7 @@ pub(super) fn check_steps(
                 drawn.draw_modes(Seed(seed), facts).contains(&name).then_some(drawn)
             });
             let Some(drawn) = with_mode else { continue };
-            Prepared::of_scenario(subject, &OpenScenario::into(drawn))
+            Prepared::of_scenario(subject, &drawn)
                 .map_err(|problem| scenario.in_mode(&format!("modes.{name}"), &problem).unwrap_or(problem))?;
         }
     }

@@ -21,9 +21,8 @@ pub(crate) fn missing_leader<'f>(
     roles: &[Role],
     mut faults: impl Iterator<Item = &'f Fault>,
 ) -> Option<String> {
-    let waits = faults.any(|fault| {
-        matches!(fault.open().unlimited(), OpenFault::Hold(Hold { until: Release::Leader, .. }))
-    });
+    let waits =
+        faults.any(|fault| matches!(fault.unlimited(), OpenFault::Hold(Hold { until: Release::Leader, .. })));
     let warning = "`until = \"leader\"` has no effect, because the system has no leader";
     (waits && !roles.is_empty() && !roles.contains(&Role::LEADER)).then(|| warning.to_owned())
 }

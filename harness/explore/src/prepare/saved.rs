@@ -29,11 +29,11 @@ impl Saved {
 
     pub(crate) fn of(
         subject: &Arc<dyn AnySystem>,
-        closed: Plan,
+        plan: Plan,
         warnings: Vec<String>,
     ) -> Result<Saved, Problem> {
-        let (plan, system) = (closed.open()?, subject.configure(&closed.params, closed.bug.as_deref())?);
-        support::check_plan(&**subject, &*system, &plan, &closed)?;
+        let system = subject.configure(plan.configuration())?;
+        support::check_plan(&**subject, &*system, &plan)?;
         known_checks(&subject.checks(), &subject.migrations(), plan.checks.as_deref(), plan.expect.as_ref())?;
         let setup = Setup {
             subject: subject.clone(),
@@ -54,7 +54,7 @@ impl Saved {
         let prepared = Prepared {
             setup,
             system,
-            source: PlanSource::Plan(Arc::new(plan), Arc::new(closed)),
+            source: PlanSource::Plan(Arc::new(plan)),
             with_waits: None,
             recent: Arc::default(),
             settled: Arc::default(),
@@ -62,12 +62,9 @@ impl Saved {
             surveyed: None,
             warnings,
         };
-        let correct_version =
-            prepared.draw(&prepared.source, seed)?.correct_version()?.map(|correct| Prepared {
-                system: correct.system,
-                source: PlanSource::Plan(correct.plan, correct.closed),
-                ..prepared.clone()
-            });
+        let correct_version = prepared.draw(&prepared.source, seed)?.correct_version()?.map(|correct| {
+            Prepared { system: correct.system, source: PlanSource::Plan(correct.plan), ..prepared.clone() }
+        });
         Ok(Saved { expect, prepared, correct_version })
     }
 }

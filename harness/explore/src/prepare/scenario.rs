@@ -4,7 +4,7 @@ use std::sync::Arc;
 
 use stormglass_core::random::Seed;
 use stormglass_plan::boot::are_shared;
-use stormglass_plan::configure::known_roles;
+use stormglass_plan::configure::{Configuration, known_roles};
 use stormglass_plan::internal::script;
 use stormglass_plan::nemesis::{Profile, Shape};
 use stormglass_plan::problem::Problem;
@@ -22,14 +22,14 @@ impl Prepared {
         subject: &Arc<dyn AnySystem>,
         scenario: &Scenario,
     ) -> Result<Prepared, Problem> {
-        let (migrations, mut closed) = (subject.migrations(), scenario.clone());
-        let mut warnings = migrations.apply_to_scenario(&mut closed);
-        let system = subject.configure(&closed.params, closed.bug.as_deref())?;
-        let faults = || closed.faults.iter().map(|fault| &fault.inject);
+        let (migrations, mut scenario) = (subject.migrations(), scenario.clone());
+        let mut warnings = migrations.apply_to_scenario(&mut scenario);
+        let system = subject.configure(scenario.configuration())?;
+        let faults = || scenario.faults.iter().map(|fault| &fault.inject);
         let roles = system.roles().unwrap_or_else(|| subject.roles().to_vec());
         known_roles(subject.name(), &roles, faults(), |index| format!("fault[{index}].inject"))?;
 
-        let (mut scenario, mut checks) = (closed.open()?, subject.checks());
+        let mut checks = subject.checks();
         warnings.extend(no_effect::reserved_checks(&checks));
         warnings.extend(no_effect::missing_leader(&roles, faults()));
 
@@ -62,8 +62,8 @@ impl Prepared {
         )?;
         let named = scenario.nemesis.as_ref().and_then(|nemesis| nemesis.faults.as_deref());
         support::check_kinds(&**subject, &*system, named.unwrap_or_default())?;
-        if closed.bug.is_some() {
-            subject.configure(&closed.params, None)?;
+        if scenario.bug.is_some() {
+            subject.configure(Configuration { bug: None, ..scenario.configuration() })?;
         }
         modes::check(&**subject, &scenario, system.facts())?;
         modes::check_steps(subject, &scenario, system.facts())?;
@@ -135,7 +135,7 @@ impl Prepared {
         let may_lose_a_copy = |seed| {
             prepared
                 .draw(&prepared.source, Seed(seed))
-                .is_ok_and(|it| prepared.system.may_lose_a_copy(&it.closed))
+                .is_ok_and(|it| prepared.system.may_lose_a_copy(&it.plan))
         };
         reject_spared(&scenario, || (0..32).any(may_lose_a_copy))?;
         Ok(prepared)
@@ -161,7 +161,7 @@ fn leave_out_unsupported(scenario: &mut OpenScenario, setup: &Setup) {
         && !setup.subject.engines().kernel
         && nemesis.faults.is_none()
     {
-        let lacking = nemesis.profile.all_kinds().filter(|&kind| engine.lacks_kind(kind).is_some());
+        let lacking = nemesis.profile.kinds().filter(|&kind| engine.lacks(kind).is_some());
         let lacking: Vec<_> = lacking.filter(|kind| !nemesis.except.contains(kind)).collect();
         nemesis.except.extend(lacking);
     }

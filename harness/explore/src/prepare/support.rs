@@ -4,35 +4,23 @@ use stormglass_plan::configure::known_roles;
 use stormglass_plan::fault::OpenFault;
 use stormglass_plan::internal::points::needs_steps;
 use stormglass_plan::kind::OpenKind;
-use stormglass_plan::plan::{OpenPlan, OpenPlannedFault, Plan};
+use stormglass_plan::plan::{OpenPlan, OpenPlannedFault};
 use stormglass_plan::problem::Problem;
-use stormglass_plan::scenario::OpenScenario;
+
 use stormglass_plan::trigger::{NodeEvent, Trigger};
 use stormglass_subject::{AnySystem, ConfiguredSystem};
 
 use super::{Setup, Trial};
 
-/// Removes from a drawn plan the `buggify` points that its system does not list, the triggers of a system that the kernel cannot run, the
-/// restarts that only the kernel executes, and the faults of a profile whose kinds are newer than the engine. Returns whether there were any.
+/// Removes from a drawn plan the `buggify` points that its system does not list, the triggers of a system that the kernel cannot run, and the
+/// restarts that only the kernel executes, unless the scenario `has_changes` of its own.
 pub(super) fn leave_out_absent(
     plan: &mut OpenPlan,
-    scenario: &OpenScenario,
+    has_changes: bool,
     system: &dyn ConfiguredSystem,
     setup: &Setup,
-) -> bool {
-    let count = |plan: &OpenPlan| {
-        plan.buggify.len()
-            + plan.changes.steps.len()
-            + plan.faults.iter().map(|it| 1 + it.after.iter().chain(&it.ends_after).count()).sum::<usize>()
-    };
-    let before = count(plan);
-    if let Some(engine) =
-        setup.engine.as_ref().filter(|_| scenario.nemesis.as_ref().is_some_and(|it| it.faults.is_none()))
-    {
-        let is_unknown = |kind: OpenKind| kind.closed().is_none() && engine.lacks_kind(kind).is_some();
-        plan.faults.retain(|fault| fault.timed().is_some() || !is_unknown(fault.inject.kind()));
-    }
-    if setup.engine.is_some() && scenario.changes.steps.is_empty() {
+) {
+    if setup.engine.is_some() && !has_changes {
         plan.changes = Default::default();
     }
     if setup.engine.is_some() {
@@ -45,7 +33,6 @@ pub(super) fn leave_out_absent(
     if !setup.subject.engines().kernel {
         plan.faults.iter_mut().filter(|fault| fault.timed().is_none()).for_each(|fault| fault.after = None);
     }
-    count(plan) < before
 }
 
 /// Returns an error if the plan has something that the engine cannot do.
@@ -75,7 +62,7 @@ pub(crate) fn check(Trial { setup, plan, .. }: &Trial, is_saved: bool) -> Result
                 Problem::new(format!("faults[{index}].after"), what).help("remove `after`, or the engine")
             );
         }
-        if let Some(why) = engine.lacks_kind(inject.kind()) {
+        if let Some(why) = engine.lacks(inject.kind()) {
             let path = match fault.timed() {
                 _ if is_saved => format!("faults[{index}].inject"),
                 Some(timed) => format!("fault[{timed}].inject"),
@@ -95,18 +82,17 @@ pub(crate) fn check_plan(
     subject: &dyn AnySystem,
     system: &dyn ConfiguredSystem,
     plan: &OpenPlan,
-    closed: &Plan,
 ) -> Result<(), Problem> {
     if plan.script.is_some()
         && subject.checks().iter().all(|it| it.name != stormglass_plan::internal::script::CHECK)
     {
         return Err(Problem::new("script", "the plan was made for a script, and the test has none"));
     }
-    system.check_cluster(closed)?;
+    system.check_cluster(plan)?;
     plan.check_buggify(&system.buggify_points())?;
     check_faults(subject, system, "faults", &mut plan.faults.iter().map(|it| &it.inject))?;
     check_triggers(subject, system, "faults", &mut plan.faults.iter().map(|it| it.after.as_ref()))?;
-    let faults = closed.faults.iter().map(|fault| &fault.inject);
+    let faults = plan.faults.iter().map(|fault| &fault.inject);
     let roles = system.roles().unwrap_or_else(|| subject.roles().to_vec());
     known_roles(subject.name(), &roles, faults, |index| format!("faults[{index}].inject"))
 }

@@ -29,8 +29,7 @@ pub(crate) struct Trial {
     pub(crate) setup: Setup,
     pub(crate) system: Arc<dyn ConfiguredSystem>,
     pub(crate) plan: Arc<OpenPlan>,
-    /// The same plan, as the traits of systems and engines take it.
-    pub(crate) closed: Arc<Plan>,
+
     pub(crate) modes: DrawnModes,
     /// What runs near its failure show, if they have run already.
     pub(crate) contrast: Option<Arc<Contrast>>,
@@ -82,19 +81,14 @@ impl Trial {
 
     /// The same trial with another plan. The system is configured again only if the settings differ.
     pub(crate) fn with_plan(&self, plan: Arc<OpenPlan>) -> Result<Trial, Problem> {
-        let closed = Arc::new(Plan::from(OpenPlan::clone(&plan)));
-        let own = &self.plan;
-        let system = match (&plan.params, &plan.bug, &plan.changes.versions)
-            == (&own.params, &own.bug, &own.changes.versions)
-        {
+        let system = match plan.configuration() == self.plan.configuration() {
             true => self.system.clone(),
-            false => self.setup.subject.configure(&closed.params, plan.bug.as_deref())?,
+            false => self.setup.subject.configure(plan.configuration())?,
         };
         Ok(Trial {
             setup: self.setup.clone(),
             system,
             plan,
-            closed,
             modes: DrawnModes::default(),
             contrast: None,
             watch: None,
@@ -103,7 +97,7 @@ impl Trial {
 
     /// The same trial with a plan that has the same settings, but other faults, operations or phases.
     pub(crate) fn with_times(&self, plan: Arc<OpenPlan>) -> Trial {
-        Trial { closed: Arc::new(OpenPlan::clone(&plan).into()), plan, ..self.clone() }
+        Trial { plan, ..self.clone() }
     }
 
     /// The trial with the faults and the phases of a [scripted plan](stormglass_subject::Simulation::scripted_plan). It describes that run, and must not run itself.
@@ -111,7 +105,7 @@ impl Trial {
         let Some(scripted) = scripted else { return Cow::Borrowed(self) };
         let mut plan = scripted.clone();
         (plan.cluster, plan.checks) = (self.plan.cluster.clone(), self.plan.checks.clone());
-        Cow::Owned(Trial { closed: Arc::new(plan.clone().into()), plan: Arc::new(plan), ..self.clone() })
+        Cow::Owned(Trial { plan: Arc::new(plan), ..self.clone() })
     }
 
     /// The same trial without the planted bug; `None` if it has none.
@@ -127,7 +121,7 @@ impl Trial {
     }
 
     pub(crate) fn host_names(&self) -> HostNames {
-        let vocabulary = self.setup.subject.vocabulary(&self.closed);
+        let vocabulary = self.setup.subject.vocabulary(&self.plan);
         let nodes = vocabulary.names.into_iter().map(|(node, name)| (node.into(), name));
         let client = self.plan.cluster.clients().last().map(Into::into).zip(vocabulary.last_client);
         let script = script::host_of(&self.plan).map(|host| (host, script::CHECK.to_owned()));
@@ -138,12 +132,12 @@ impl Trial {
     pub(crate) fn page(&self) -> String {
         let mut plan = OpenPlan::clone(&self.plan);
         plan.params = self.setup.subject.shown_settings(&plan.params);
-        self.modes.add_to_page(Plan::from(plan).page().to_string())
+        self.modes.add_to_page(plan.page().to_string())
     }
 
     /// The plan as a file that can be replayed.
     pub(crate) fn file(&self) -> Result<String, Problem> {
-        let mut plan = Plan::clone(&self.closed);
+        let mut plan = Plan::clone(&self.plan);
         self.setup.subject.record_inputs(&mut plan)?;
         stormglass_files::to_toml(&plan).map_err(|unsavable| Problem::new("", unsavable.to_string()))
     }

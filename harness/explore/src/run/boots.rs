@@ -65,7 +65,7 @@ pub(crate) fn start(trial: &Trial, tracing: Tracing) -> Box<dyn Simulation> {
             }
             run
         }
-        None => trial.system.start(&trial.closed, tracing),
+        None => trial.system.start(&trial.plan, tracing),
     };
     watch.and_then(|it| it.lists_from).into_iter().for_each(|from| run.list_points(from));
     if let Some(marked) = boot.map(|boot| boot.until + MARKED_AFTER).filter(|&marked| run.now() < marked)

@@ -49,7 +49,7 @@ impl Copies {
     /// The run of a trial, at a moment before `limit` and not after its first verdict. On its way it keeps a copy just before each of the
     /// `pauses`, which are in order.
     pub(crate) fn resume(&mut self, trial: &Trial, pauses: &[Time], limit: Time) -> Box<dyn Simulation> {
-        let boot = || trial.system.start(&trial.closed, Tracing::Off);
+        let boot = || trial.system.start(&trial.plan, Tracing::Off);
         if !self.serve(trial) {
             return boot();
         }
@@ -91,7 +91,7 @@ impl Copies {
         let index = (0..self.kept.len()).filter(fits).max_by_key(|&index| self.kept[index].1.now())?;
         let (plan, paused) = self.kept.remove(index);
         let next = match with_checks_of(&plan, &trial.plan) {
-            Cow::Borrowed(_) => trial.closed.clone(),
+            Cow::Borrowed(_) => trial.plan.clone(),
             Cow::Owned(plan) => Arc::new(plan.into()),
         };
         // If it cannot be copied, this run uses it up.

@@ -32,7 +32,7 @@ impl Prepared {
             return Ok(trial);
         }
         match &self.source {
-            PlanSource::Scenario(scenario, _)
+            PlanSource::Scenario(scenario)
                 if self.has_open_warm_up(scenario) || scenario.follows_timers(seed, self.system.facts()) =>
             {
                 self.draw(self.measured_source(), seed)
@@ -43,7 +43,7 @@ impl Prepared {
 
     pub(crate) fn measured_source(&self) -> &PlanSource {
         match (&self.source, &self.with_waits) {
-            (PlanSource::Scenario(scenario, _), Some(known)) => {
+            (PlanSource::Scenario(scenario), Some(known)) => {
                 known.get_or_init(|| self.on_own_thread(|| self.measure(scenario)))
             }
             _ => &self.source,

@@ -171,7 +171,7 @@ pub fn on_fatal(end_process: Option<fn(&FatalRun)>) {
 }
 
 /// Watches a run until the returned guard is dropped.
-pub(crate) fn watch(Trial { system, closed: plan, setup, .. }: &Trial) -> Option<WatchGuard> {
+pub(crate) fn watch(Trial { system, plan, setup, .. }: &Trial) -> Option<WatchGuard> {
     let (engine, seed) = (setup.engine_name(), setup.tried.unwrap_or(plan.seed));
     let watchdog = WATCHDOG.get()?;
     let number = watchdog.next.fetch_add(1, Ordering::Relaxed);

@@ -22,7 +22,7 @@ const SHARED: Duration = Duration::from_millis(250);
 
 impl Round {
     pub(super) fn begin(case: &Prepared, base: u64) -> Option<Round> {
-        let PlanSource::Scenario(scenario, _) = case.measured_source() else { return None };
+        let PlanSource::Scenario(scenario) = case.measured_source() else { return None };
         let (mut round, chaos) = Round::without_tries(case, scenario, base).ok()?;
         let mut plan = round.plan().clone();
         let Timeline { warm_up, .. } = plan.timeline;

@@ -287,6 +287,8 @@ fn a_service_that_is_paused(script: &Script) {
             id,
             at: Time::ZERO + from,
             until: Time::ZERO + until,
+            after: None,
+            ends_after: None,
             operations: 0,
             inject,
         });
@@ -374,6 +376,8 @@ fn brief_faults_of_clients_do_not_shorten_an_outage() {
                 id,
                 at,
                 until: at + Duration::from_millis(1),
+                after: None,
+                ends_after: None,
                 operations: 0,
                 inject: inject.clone(),
             });

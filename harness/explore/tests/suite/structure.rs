@@ -1,14 +1,12 @@
 //! The rules for the source of this crate.
 
-use std::collections::BTreeSet;
-
 use crate::imports::{Sources, cycles, sources, uses};
 
-/// At each level, modules can be ordered so that each uses only earlier ones. `compat` has only former names.
+/// At each level, modules can be ordered so that each uses only earlier ones.
 #[test]
 fn no_modules_import_each_other() {
-    let mut sources = sources("src");
-    sources.retain(|module, _| module.first().is_none_or(|name| name != "compat"));
+    let sources = sources("src");
+
     let uses = uses(&sources);
     for (later, earlier) in [("run", "prepare"), ("judging", "run"), ("explain", "judging")] {
         assert!(uses[later].contains(earlier), "{later} does not use {earlier}");
@@ -46,20 +44,4 @@ fn no_module_names_a_system_or_an_operation() {
             assert!(!code.contains(word), "{} has `{word}`", module.join("::"));
         }
     }
-}
-
-#[test]
-fn only_the_border_knows_the_reserved_entry_of_params() {
-    let crates =
-        ["cli", "explore", "files", "kernel", "plan", "programs/system", "report", "stormglass", "subject"];
-    let knows = |code: &str| {
-        ["without_reserved", "check_unreserved", "compat::reserved", "params.stormglass"]
-            .iter()
-            .any(|word| code.contains(word))
-    };
-    let files = crates.iter().flat_map(|name| sources(&format!("../{name}/src")));
-    let knowing: BTreeSet<String> =
-        files.filter(|(_, code)| knows(code)).map(|(module, _)| module.join("::")).collect();
-    // `trigger` only keeps two former paths.
-    assert_eq!(Vec::from_iter(knowing), ["compat::reserved", "configure", "trigger"]);
 }

@@ -22,6 +22,7 @@ use toml::{Table, Value};
 
 use super::{Written, present};
 use crate::composed::Extends;
+use crate::migrate;
 use crate::programs::{
     self, AddsAndReads, Calls, Client, Commands, ListAppend, Logs, Program, Queue, Registers, Script, Stack,
 };
@@ -111,6 +112,9 @@ pub(crate) struct Document {
     script: Option<Written<Script>>,
     /// For the system `programs`: users for services that have no client, and a resilience report.
     stack: Option<Written<Stack>>,
+    /// Only a scenario that was written by a program has it.
+    #[schemars(skip)]
+    scripted: Option<stormglass_plan::internal::script::Script>,
     /// A scenario file, by its path from the folder of this one, from which this one takes all keys that it lacks, except `name`, `about`, `expect`,
     /// `known` and `promises`. Tables are merged key by key. All other values, also lists, are replaced. It can also be a Compose file, or a list of them as for `-f`.
     extends: Option<Extends>,
@@ -193,6 +197,7 @@ impl Document {
             client,
             script,
             stack,
+            scripted,
             extends,
             without,
         } = self;
@@ -202,32 +207,37 @@ impl Document {
             return Err(Problem { part: Part::Key, ..problem.help("read it with `Composed`") });
         }
         let has_programs = programs::is_named(&system);
-        let mut it = Scenario::named("").open()?;
-        it.name = name;
-        it.about = about;
-        it.system = system;
-        it.bug = bug;
-        it.engine = engine;
-        it.expect = expect;
-        it.seeds = seeds;
-        it.first_seed = first_seed;
-        it.checks = checks;
-        it.cluster = cluster;
-        it.topology = topology;
-        it.network = network;
-        it.disk = disk;
-        it.wire = wire;
-        it.budget = budget;
-        it.phases = phases;
-        it.availability = availability;
-        it.limits = limits;
-        it.nemesis = nemesis;
-        it.outages = outages;
-        it.alerts = alerts;
-        it.known = known.unwrap_or_default();
-        it.promises = promises.unwrap_or_default();
-        (it.params, it.faults, it.modes) = (params, fault, modes.unwrap_or_default());
-        it.workload = workload.map(|workload| workload.into_workload(has_programs)).transpose()?;
+        let mut it = Scenario {
+            name,
+            about,
+            system,
+            bug,
+            engine,
+            expect,
+            seeds,
+            first_seed,
+            checks,
+            params,
+            modes: modes.unwrap_or_default(),
+            changes: Changes::default(),
+            cluster,
+            topology,
+            workload: workload.map(|workload| workload.into_workload(has_programs)).transpose()?,
+            network,
+            disk,
+            wire,
+            budget,
+            phases,
+            availability,
+            limits,
+            faults: fault,
+            nemesis,
+            outages,
+            alerts,
+            known: known.unwrap_or_default(),
+            promises: promises.unwrap_or_default(),
+            script: scripted,
+        };
         let tables = present([
             ("program", program.map(|it| it.value)),
             ("client", client.map(|it| it.value)),
@@ -245,6 +255,7 @@ impl Document {
         } else {
             it.changes = Changes::read(&tables)?;
         }
+        migrate::unpack(&mut it)?;
         Ok(it)
     }
 }

@@ -12,8 +12,8 @@ fn the_example_of_each_kind_is_valid() {
     }
     for &kind in OpenKind::ALL {
         let file: File = toml::from_str(&format!("inject = {}", kind.example())).unwrap();
-        assert_eq!(file.inject.open().kind(), kind);
-        assert_eq!(Fault::from(file.inject.open()), file.inject);
+        assert_eq!(file.inject.kind(), kind);
+
         assert_eq!(toml::Value::try_from(kind).unwrap().as_str(), Some(kind.name()));
     }
 }

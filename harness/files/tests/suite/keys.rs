@@ -5,13 +5,12 @@ use stormglass_core::op::kv::KvOp;
 use stormglass_core::random::{Ratio, Seed};
 use stormglass_core::time::Duration;
 use stormglass_files::{Source, scenario_text, schema, to_toml};
-use stormglass_plan::alerts::{Alerts, OpenAlerts, OpenExpectedAlert, Resolution};
+use stormglass_plan::alerts::{Alerts, OpenExpectedAlert, Resolution};
 use stormglass_plan::change::{Change, Rollback, Version};
 use stormglass_plan::fault::{Fault, Only, Reject, Target};
 use stormglass_plan::kind::OpenKind;
 use stormglass_plan::modes::OpenMode;
 use stormglass_plan::nemesis::{OpenNemesis, Shape};
-use stormglass_plan::plan::Plan;
 use stormglass_plan::scenario::{Scenario, TimedFault};
 use stormglass_plan::workload::Kv;
 use toml::{Table, Value};
@@ -130,40 +129,40 @@ fn read(text: &str) -> Scenario {
 }
 
 #[test]
-fn what_the_closed_type_has_no_fields_for_can_be_written_in_rust() {
+fn every_key_can_be_written_in_rust() {
     let secs = Duration::from_secs;
     let lossy = Only::message("Append", Fault::loss(Ratio::from_percent(50)));
     let built =
         Scenario::named("a").about("A.").system("raft").param("heartbeat", "50ms").workload(Kv::default());
-    let built = built
+    let mut scenario = built
         .fault(TimedFault::at(secs(2)).inject(lossy))
         .fault(TimedFault::at(secs(3)).inject(Reject::new(Target::One)));
-    let mut open = built.open().unwrap();
 
-    let mut mode = OpenMode::default();
-    (mode.params, mode.except) = ("lease = true".parse().unwrap(), vec![OpenKind::Only, OpenKind::Crash]);
-    open.modes.entry("reads".into()).or_default().insert("on".into(), mode);
+    let mode = OpenMode { except: vec![OpenKind::Only, OpenKind::Crash], ..OpenMode::new([("lease", true)]) };
+    scenario.modes.entry("reads".into()).or_default().insert("on".into(), mode);
     let (mut change, mut rollback, mut version) =
         (Change::restart(secs(2), "all", "next").every(secs(1)), Rollback::default(), Version::default());
     (rollback.errors, version.bug) = (Some(Ratio::from_percent(10)), Some("forgets".into()));
     (change.stages, change.rollback) = (Some(vec![1]), Some(rollback));
-    open.changes.steps.push(change);
-    open.changes.versions.insert("next".into(), version);
-    let nemesis = open.nemesis.insert(OpenNemesis::default());
+    scenario.changes.steps.push(change);
+    scenario.changes.versions.insert("next".into(), version);
+    let nemesis = scenario.nemesis.insert(OpenNemesis::default());
     nemesis.faults = Some(vec![OpenKind::Crash, OpenKind::Only, OpenKind::Loss]);
     (nemesis.shapes, nemesis.timers, nemesis.keep_rate) =
         (Some(vec![Shape::Dense]), Some(vec![secs(1)]), Some(false));
-    let alerts =
-        Alerts { rules: "rules.yml".into(), interval: None, resolve_within: secs(1), fires: Vec::new() };
-    let alerts = open.alerts.insert(OpenAlerts::from(alerts));
-    alerts.fires = vec![
-        OpenExpectedAlert::new("A", OpenKind::Only, secs(1)),
-        OpenExpectedAlert::new("B", OpenKind::Crash, secs(1)),
-    ];
-    (alerts.resolves, alerts.quiet) = (vec![Resolution::new("A", secs(2))], vec!["C".into()]);
+    scenario.alerts = Some(Alerts {
+        rules: "rules.yml".into(),
+        interval: None,
+        resolve_within: secs(1),
+        fires: vec![
+            OpenExpectedAlert::new("A", OpenKind::Only, secs(1)),
+            OpenExpectedAlert::new("B", OpenKind::Crash, secs(1)),
+        ],
+        resolves: vec![Resolution::new("A", secs(2))],
+        quiet: vec!["C".into()],
+    });
 
-    assert_eq!(read(EVERYTHING).open().unwrap(), open);
-    assert_eq!(read(EVERYTHING), Scenario::from(open));
+    assert_eq!(read(EVERYTHING), scenario);
 }
 
 #[test]
@@ -173,20 +172,18 @@ fn a_scenario_and_its_plans_open_again_after_their_serialize() {
     let mut triggers = 0;
     for seed in 0..10 {
         let mut plan = stormglass_plan::plan::<KvOp>(&scenario, Seed(seed)).unwrap();
-        plan.set_buggify("point", Some(Ratio::from_percent(10)));
-        triggers += plan.open().unwrap().faults.iter().filter(|fault| fault.after.is_some()).count();
-        for text in [toml::to_string(&plan).unwrap(), to_toml(&plan).unwrap()] {
-            assert_eq!(Source::new("a.plan", text).plan::<KvOp>(&["raft"]).as_ref(), Ok(&plan));
-        }
+        plan.buggify.insert("point".to_owned(), Ratio::from_percent(10));
+        triggers += plan.faults.iter().filter(|fault| fault.after.is_some()).count();
+        assert_eq!(Source::new("a.plan", to_toml(&plan).unwrap()).plan::<KvOp>(&["raft"]), Ok(plan));
     }
     assert!(triggers > 0);
 }
 
+/// The text is what b1654621 writes into the manifest of a fleet, and what its hunts take their checksum from.
 #[test]
-fn new_settings_of_an_open_plan_leave_the_rest_as_it_is() {
-    let plans = (0..)
-        .map(|seed| stormglass_plan::plan::<KvOp>(&read(EVERYTHING), Seed(seed)).unwrap().open().unwrap());
-    let mut plan = plans.take(10).find(|plan| plan.faults.iter().any(|fault| fault.after.is_some())).unwrap();
-    plan.params = "heartbeat = '70ms'".parse().unwrap();
-    assert_eq!(Plan::from(plan.clone()).open().unwrap(), plan);
+fn a_scenario_with_keys_in_its_params_opens_whole() {
+    let text = include_str!("../packed/written.toml");
+    let scenario = read(include_str!("../packed/scenario.toml"));
+    assert_eq!(scenario_text::deserialize(toml::Value::from(text)).unwrap(), scenario);
+    assert_eq!(scenario_text::write(&stormglass_files::migrate::packed(scenario)).unwrap(), text);
 }

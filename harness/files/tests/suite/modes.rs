@@ -34,8 +34,7 @@ fn a_file_means_the_same_as_rust_and_survives_being_written() {
         &Mode::new([("evicts", true)]),
     );
     let file = read(VALID).unwrap();
-    assert_eq!(file.modes(), built.modes());
-    assert_eq!(file.params["stormglass"]["nemesis"], built.params["stormglass"]["nemesis"]);
+    assert_eq!((&file.modes, &file.nemesis), (&built.modes, &built.nemesis));
     assert_eq!(read(&scenario_text::write(&file).unwrap()).unwrap(), file);
 }
 
@@ -48,7 +47,6 @@ fn a_mistake_is_shown_in_its_line() {
         ("off = {}", "off = { parms = {} }", 11, "parms"),
         ("off = {}", "off = { except = [\"crush\"] }", 11, "crush"),
         ("off = {}", "off = { clocks.drift-ppm-max = 900000 }", 11, "is too large"),
-        ("off = {}", "off = { params.stormglass = 1 }", 11, "is reserved"),
         ("weight = 1", "weight = 0", 12, "never drawn"),
         ("[modes.eviction]", "[modes.empty]\n[modes.eviction]", 10, "this group has no modes"),
     ];

@@ -7,8 +7,9 @@ use stormglass_core::random::Seed;
 use stormglass_core::time::Duration;
 use stormglass_files::{Source, to_toml};
 use stormglass_plan::fault::{Fault, Target};
+use stormglass_plan::kind::Family;
 use stormglass_plan::kind::Kind;
-use stormglass_plan::nemesis::{Features, Intensity, Nemesis};
+use stormglass_plan::nemesis::{Intensity, Nemesis};
 use stormglass_plan::plan;
 use stormglass_plan::plan::Plan;
 use stormglass_plan::scenario::{Ids, Phases, Scenario, TimedFault};
@@ -265,9 +266,10 @@ fn an_unknown_operation_is_rejected() {
     "#);
 }
 
-/// All kinds that need neither regions nor encoded messages.
+/// The kinds up to `stale-client` that need neither regions nor encoded messages.
 fn every_kind() -> Vec<Kind> {
-    let needs_nothing = |kind: &Kind| Features { clients: true, ..Features::default() }.allow(*kind);
+    let needs_nothing =
+        |kind: &Kind| *kind <= Kind::StaleClient && kind.family() != Family::Region && *kind != Kind::Corrupt;
     Kind::ALL.iter().copied().filter(needs_nothing).collect()
 }
 
@@ -288,24 +290,19 @@ fn an_unknown_field_of_an_operation_is_rejected() {
 fn triggered() -> (Plan, String) {
     let mut plan = short();
     let operation = plan.operations[1].id;
-    plan.set_trigger(plan.faults[0].id, Some(&Trigger::answer(operation, 2)));
+    plan.faults[0].after = Some(Trigger::answer(operation, 2));
     (plan, format!("after = {{ answer = {{ operation = {operation}, message = 2 }} }}"))
 }
 
 #[test]
 fn a_trigger_is_saved_in_the_line_of_its_fault() {
-    let (mut plan, trigger) = triggered();
+    let (plan, trigger) = triggered();
     let text = to_toml(&plan).unwrap();
     assert!(
         text.contains(&format!("{trigger}, inject = {{ isolate")) && !text.contains("stormglass"),
         "{text}"
     );
-    assert_eq!(Source::new("plan.toml", &text).plan::<KvOp>(&["raft"]), Ok(plan.clone()));
-    // Earlier releases read a plan in this way.
-    assert!(toml::from_str::<Plan>(&text).unwrap_err().message().contains("unknown field `after`"));
-    assert_eq!(*plan.settings(), short().params);
-    plan.set_trigger(plan.faults[0].id, None);
-    assert_eq!(plan, short());
+    assert_eq!(Source::new("plan.toml", &text).plan::<KvOp>(&["raft"]), Ok(plan));
 }
 
 #[test]

@@ -3,6 +3,7 @@
 use stormglass_core::random::Ratio;
 use stormglass_core::time::Duration;
 use stormglass_files::Source;
+use stormglass_files::scenario_text;
 use stormglass_plan::fault::{ClockJump, Crash, Delay, Fault, Target};
 use stormglass_plan::kind::Kind;
 use stormglass_plan::latency::Latency;
@@ -160,7 +161,7 @@ fn large() -> Scenario {
 #[test]
 fn the_same_scenario_in_toml_and_in_rust_is_equal() {
     for (text, built) in [(SMALL, small()), (LARGE, large())] {
-        let scenario: Scenario = toml::from_str(text).expect("the scenario is valid");
+        let scenario = scenario_text::deserialize(toml::Value::from(text)).expect("the scenario is valid");
         assert_eq!(scenario, built);
     }
 }

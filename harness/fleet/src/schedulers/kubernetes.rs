@@ -10,8 +10,6 @@ use std::num::NonZero;
 
 use serde_json::{Value, json};
 
-pub use crate::compat::job;
-
 use super::{path_text, program};
 use crate::supervisor::MACHINE;
 use crate::{FleetError, Folder, Workers};

@@ -13,7 +13,6 @@
 
 pub(crate) mod commands;
 
-pub use crate::compat::submit;
 pub use commands::requeue;
 
 use super::worker_command;

@@ -231,11 +231,9 @@ impl<O: Value + Operations, R: Value> Hosts<O, R> {
             Ok(entry) => entry,
             Err(error) => panic!("the known failure cannot be read: {error}"),
         };
-        self.scenario(|scenario| {
-            // A scenario that cannot be opened is reported when it runs.
-            let Ok(mut open) = scenario.open() else { return scenario };
-            open.known.push(entry);
-            open.into()
+        self.scenario(|mut scenario| {
+            scenario.known.push(entry);
+            scenario
         });
     }
 
@@ -275,11 +273,10 @@ impl<O: Value + Operations, R: Value> Hosts<O, R> {
             "the test judges a history, but has no clients"
         );
         let mut scenario = edits.into_iter().fold(scenario, |scenario, edit| edit(scenario)).keeping_rate();
-        if let (Some(_), Ok(mut open)) = (&closures.script, scenario.open()) {
+        if closures.script.is_some() {
             let usual = script::Script::default();
-            open.script =
+            scenario.script =
                 Some(script::Script { limit: time_limit.map_or(usual.limit, virtual_time), ..usual });
-            scenario = open.into();
         }
         if !has_rounds && checks.monitors.is_empty() && checks.judges.is_empty() {
             warn_about(

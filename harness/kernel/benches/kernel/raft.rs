@@ -51,6 +51,8 @@ fn storm(span: Duration) -> Vec<PlannedFault> {
         for round in 1..span.as_nanos() / every.as_nanos() {
             let at = Time::ZERO + every * round;
             faults.push(PlannedFault {
+                after: None,
+                ends_after: None,
                 operations: 0,
                 id: faults.len() as u64,
                 at,

@@ -393,8 +393,15 @@ pub fn nodes(ids: &[u32]) -> Target {
 /// A plan for the nodes `n1` to `n{nodes}`, with faults of `(begin, end, fault)` in milliseconds. The chaos phase ends at 2 s, the heal
 /// phase begins at 2.5 s, and the run ends at 3 s.
 pub fn plan(nodes: u32, faults: impl IntoIterator<Item = (u64, u64, Fault)>) -> Plan {
-    let planned =
-        |(id, (at, until, inject))| PlannedFault { id, at: ms(at), until: ms(until), operations: 0, inject };
+    let planned = |(id, (at, until, inject))| PlannedFault {
+        id,
+        at: ms(at),
+        until: ms(until),
+        after: None,
+        ends_after: None,
+        operations: 0,
+        inject,
+    };
     Plan {
         timeline: Timeline {
             warm_up: ms(0),

@@ -154,8 +154,7 @@ fn a_fault_that_waits_for_an_event_begins_as_in_the_kernel() {
     let mut compared = 0;
     for plan in (0..30).map(|seed| shaped_plan(seed, Shape::Dense)) {
         let first = |run: &Run<KvOp, KvRet>| {
-            let waited =
-                run.injected_faults.iter().filter(|it| plan.trigger(plan.faults[it.fault].id).is_some());
+            let waited = run.injected_faults.iter().filter(|it| plan.faults[it.fault].after.is_some());
             waited.map(|it| ((it.at, it.fault, it.on.len()), it.on.clone())).min().unzip()
         };
         let kernel = first(&Kernel.run(&RaftKv::default(), &plan, Tracing::Off));

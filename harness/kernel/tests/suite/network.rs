@@ -195,7 +195,7 @@ fn no_message_is_held_back_in_a_quiet_end() {
     let link = Link { latency: Latency::Constant(latency), reorder: HALF, ..Link::default() };
     for (format, is_quiet, goes_on) in [(4, true, false), (4, false, true), (3, true, true)] {
         let mut plan = Plan { format, network: link.clone().into(), ..plan(3, []) };
-        plan.set_quiet_end(is_quiet);
+        plan.quiet_end = is_quiet;
         let seen = run(&Probe::default(), plan);
         let is_late = |since, until| {
             seen.pings(1, 2, since, until).iter().any(|&(_, sent, received)| received.since(sent) > latency)

@@ -11,8 +11,15 @@ const HALF: CrashLoss = CrashLoss::Sectors(Ratio::from_percent(50));
 const DOWN: Duration = Duration::from_millis(20);
 
 fn plan(seed: u64, atomic_write: u32, faults: impl IntoIterator<Item = (u64, u64, Fault)>) -> Plan {
-    let planned =
-        |(id, (at, until, inject))| PlannedFault { id, at: ms(at), until: ms(until), operations: 0, inject };
+    let planned = |(id, (at, until, inject))| PlannedFault {
+        id,
+        at: ms(at),
+        until: ms(until),
+        after: None,
+        ends_after: None,
+        operations: 0,
+        inject,
+    };
     Plan {
         faults: (0..).zip(faults).map(planned).collect(),
         disk: Disks { sync: Latency::Constant(Duration::from_millis(4)), atomic_write },

@@ -18,7 +18,7 @@ use crate::common::{Probe, RECORD, ms, nodes, plan, run, run_traced, with_operat
 fn crashing(at: u64, trigger: &Trigger) -> Plan {
     let operations = [(100, 0, 1), (500, 1, 1), (600, 0, 1), (2_600, 0, 1)];
     let mut plan = with_operations(2, &operations, plan(2, [(at, at + 200, Fault::crash(nodes(&[1])))]));
-    plan.set_trigger(0, Some(trigger));
+    plan.faults[0].after = Some(trigger.clone());
     plan
 }
 
@@ -50,7 +50,7 @@ fn a_fault_never_begins_if_its_trigger_is_too_early_too_late_or_missing() {
 fn crash_after(probe: &Probe, at: u64, event: NodeEvent, nth: u32) -> Option<(Time, usize)> {
     let faults = [(at, at + 5, Fault::crash(Target::One)), (990, 1_003, Fault::crash(nodes(&[2])))];
     let mut plan = with_operations(2, &[(500, 0, 2), (700, 1, 3)], plan(3, faults));
-    plan.set_trigger(0, Some(&Trigger::event(event, nth)));
+    plan.faults[0].after = Some(Trigger::event(event, nth));
     let seen = run(probe, plan.clone());
     assert_eq!(run_traced(probe, plan, Tracing::On).run.digest, seen.run.digest);
     let crash = seen.run.injected_faults.iter().find(|injected| injected.fault == 0)?;
@@ -90,7 +90,7 @@ fn only_the_first_of_many_equal_messages_is_unusual() {
 fn a_crash_after_an_unsynced_write_loses_it() {
     let crash = Crash { target: Target::One, after_effects: None, unsynced: CrashLoss::Everything };
     let mut plan = plan(1, [(105, 115, crash.into())]);
-    plan.set_trigger(0, Some(&Trigger::event(NodeEvent::UnsyncedWrite, 1)));
+    plan.faults[0].after = Some(Trigger::event(NodeEvent::UnsyncedWrite, 1));
     let seen = run(&Probe { durable: true, ..Probe::default() }, plan);
     assert_eq!((seen.run.downs[0].from, seen.effect(0).bytes), (ms(110), RECORD as u64));
 }
@@ -102,7 +102,7 @@ fn at_points(names: &str, faults: &[(&str, &str)], wait: Option<&str>) -> crate:
         toml::from_str(text).unwrap()
     }
     let planned = faults.iter().map(|(_, fault)| (100, 300, read(fault)));
-    let mut plan = with_operations(2, &[(500, 0, 3), (510, 1, 1)], plan(3, planned)).open().unwrap();
+    let mut plan = with_operations(2, &[(500, 0, 3), (510, 1, 1)], plan(3, planned));
     for (fault, (after, _)) in plan.faults.iter_mut().zip(faults) {
         fault.after = Some(read(after));
     }
@@ -119,7 +119,7 @@ fn at_points(names: &str, faults: &[(&str, &str)], wait: Option<&str>) -> crate:
 fn a_fault_ends_at_its_point_or_else_at_its_time() {
     let down_until = |ends_after: &str| {
         let faults = [(100, 900, Fault::crash(nodes(&[1]))), (300, 400, Fault::crash(nodes(&[2])))];
-        let mut plan = plan(3, faults).open().unwrap();
+        let mut plan = plan(3, faults);
         plan.faults[0].ends_after = Some(toml::from_str(ends_after).unwrap());
         assert_eq!(plan.problems(), []);
         run(&Probe { leader: Some(NodeId(2)), ..Probe::default() }, plan.into()).run.downs[0].until

@@ -7,7 +7,7 @@ use stormglass_core::system::System;
 use toml::Table;
 
 use super::{Addressees, Change, Changes, DEFAULT_VERSION, Rollback};
-use crate::configure::configure;
+use crate::configure::{Configuration, configure};
 use crate::plan::Plan;
 use crate::problem::Problem;
 
@@ -40,39 +40,6 @@ impl Changes {
         problems
     }
 
-    /// Creates the versions of a system that was created from `params` and `bug`.
-    ///
-    /// # Errors
-    /// If a version has an invalid setting, or one that cannot change during a run.
-    pub fn configure<S: System + DeserializeOwned>(
-        &self,
-        system: &S,
-        params: &Table,
-        bug: Option<&str>,
-    ) -> Result<Vec<(String, S)>, Problem> {
-        let mut versions = Vec::new();
-        self.each_version(params, bug, &mut |name, settings, bug| {
-            let other = configure(settings, bug)?;
-            system.check_version(&other).map_err(invalid_version)?;
-            versions.push((name.to_owned(), other));
-            Ok(())
-        })?;
-        Ok(versions)
-    }
-
-    /// The part of [`Changes::configure`] that is compiled only once.
-    fn each_version(
-        &self,
-        params: &Table,
-        bug: Option<&str>,
-        create: &mut Create<'_>,
-    ) -> Result<(), Problem> {
-        self.versions.iter().try_for_each(|(name, version)| {
-            create(name, &version.settings(params), version.bug.as_deref().or(bug))
-                .map_err(|problem| Problem { path: format!("versions.{name}.{}", problem.path), ..problem })
-        })
-    }
-
     /// Checks that a system can execute the changes on the nodes and in the phases of a plan.
     ///
     /// # Errors
@@ -101,6 +68,31 @@ impl Changes {
             }
         }
         Ok(())
+    }
+}
+
+impl Configuration<'_> {
+    /// Creates the other versions of the system that was created from it.
+    ///
+    /// # Errors
+    /// If a version has an invalid setting, or one that cannot change during a run.
+    pub fn versions_of<S: System + DeserializeOwned>(self, system: &S) -> Result<Vec<(String, S)>, Problem> {
+        let mut versions = Vec::new();
+        self.each_version(&mut |name, settings, bug| {
+            let other = configure(settings, bug)?;
+            system.check_version(&other).map_err(invalid_version)?;
+            versions.push((name.to_owned(), other));
+            Ok(())
+        })?;
+        Ok(versions)
+    }
+
+    /// The part of [`Configuration::versions_of`] that is compiled only once.
+    fn each_version(self, create: &mut Create<'_>) -> Result<(), Problem> {
+        self.versions.iter().try_for_each(|(name, version)| {
+            create(name, &version.settings(self.params), version.bug.as_deref().or(self.bug))
+                .map_err(|problem| Problem { path: format!("versions.{name}.{}", problem.path), ..problem })
+        })
     }
 }
 

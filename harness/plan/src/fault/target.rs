@@ -12,7 +12,7 @@ use serde::de::{self, Visitor};
 use serde::{Deserialize, Deserializer, Serialize, Serializer};
 use stormglass_core::id::NodeId;
 
-use crate::compat::named_nodes::{TargetNode, nodes_of, target_of};
+use super::TargetNode;
 
 /// The nodes or clients that a fault affects. In files a name (`"leader"`, `"n3"`), a list of nodes (`["n1", "n2"]`), or a table with one of
 /// `role`, `random`, `region`, `zone`, `clients`: `{ random = 2 }`.
@@ -36,6 +36,8 @@ pub enum Target {
     Role(String),
     /// These nodes.
     Nodes(Vec<NodeId>),
+    /// These nodes and clients, of which at least one is a client or has a name.
+    Listed(Vec<TargetNode>),
     /// All nodes except one, drawn at random.
     AllButOne,
     /// The next node that becomes leader. The fault begins at that moment and keeps its duration. It does not begin if there is no new leader
@@ -122,16 +124,16 @@ impl Target {
 
     fn from_text(text: &str) -> Option<Target> {
         let named = NAMED.iter().find(|(name, ..)| *name == text).map(|(_, target, _)| target.clone());
-        named.or_else(|| Some(target_of(&[TargetNode::from_text(text)?])))
+        named.or_else(|| Some(Target::of_nodes(vec![TargetNode::from_text(text)?])))
     }
 }
 
 impl fmt::Display for Target {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        if let Some(nodes) = nodes_of(self) {
-            return f.write_str(&Vec::from_iter(nodes.iter().map(ToString::to_string)).join(" "));
-        }
         match self {
+            Target::Listed(nodes) => {
+                f.write_str(&Vec::from_iter(nodes.iter().map(ToString::to_string)).join(" "))
+            }
             Target::Region(name) => write!(f, "region {name}"),
             Target::Zone(name) => write!(f, "zone {name}"),
             Target::Clients(1) => f.write_str("a client"),
@@ -199,12 +201,9 @@ impl JsonSchema for Target {
 
 impl Serialize for Target {
     fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
-        match nodes_of(self).as_deref() {
-            Some([node]) => return serializer.collect_str(node),
-            Some(nodes) => return serializer.collect_seq(nodes.iter().map(ToString::to_string)),
-            None => {}
-        }
         match self {
+            Target::Listed(nodes) if nodes.len() == 1 => serializer.collect_str(&nodes[0]),
+            Target::Listed(nodes) => serializer.collect_seq(nodes.iter().map(ToString::to_string)),
             Target::Nodes(nodes) if nodes.len() == 1 => serializer.collect_str(&nodes[0]),
             Target::Nodes(nodes) => serializer.collect_seq(nodes.iter().map(ToString::to_string)),
             Target::Role(role) => TargetTable::Role(role.clone()).serialize(serializer),
@@ -247,7 +246,7 @@ impl<'de> Visitor<'de> for TargetVisitor {
         while let Some(node) = seq.next_element()? {
             nodes.push(node);
         }
-        Ok(target_of(&nodes))
+        Ok(Target::of_nodes(nodes))
     }
 
     fn visit_map<A: de::MapAccess<'de>>(self, map: A) -> Result<Target, A::Error> {

@@ -4,7 +4,6 @@ use stormglass_core::system::Role;
 use stormglass_core::time::{Duration, Time};
 
 use super::requests::begins_with;
-pub use crate::compat::named_nodes::{TargetNode, listed_clients, nodes_of, target_of};
 use crate::plan::OpenPlan;
 use crate::trigger::{NodeEvent, Stage, Trigger};
 

@@ -10,7 +10,6 @@ use stormglass_core::id::Address;
 use stormglass_core::random::Ratio;
 use stormglass_core::time::Duration;
 
-use super::points::{TargetNode, target_of};
 use crate::fault::{Clients, Crash, Direction, Hold, Isolate, OpenFault, Pause, Release, Sever, Target};
 use crate::plan::{OpenPlan, OpenPlannedFault};
 use crate::scenario::Scenario;
@@ -83,7 +82,7 @@ pub fn host_of(plan: &OpenPlan) -> Option<Address> {
 /// The test that the script of a scenario runs, if it names one.
 #[must_use]
 pub fn test_of(scenario: &Scenario) -> Option<String> {
-    scenario.open().ok()?.script?.test
+    scenario.script.as_ref()?.test.clone()
 }
 
 /// Whether this fault of the plan happens only in a storm that its script asks for.
@@ -96,42 +95,42 @@ pub const fn waits_for_storm(plan: &OpenPlan, fault: &OpenPlannedFault) -> bool 
 pub mod verbs {
     use super::*;
 
-    fn target(hosts: &[Address]) -> Target {
-        let member = |host: &Address| match *host {
-            Address::Node(node) => TargetNode::Numbered(node),
-            Address::Client(client) => TargetNode::Client(client),
-        };
-        target_of(&Vec::from_iter(hosts.iter().map(member)))
-    }
-
     #[must_use]
     pub fn isolate(hosts: &[Address]) -> OpenFault {
-        Isolate { target: target(hosts), direction: Direction::Both, clients: Clients::Reach }.into()
+        Isolate { target: Target::of_hosts(hosts), direction: Direction::Both, clients: Clients::Reach }
+            .into()
     }
 
     #[must_use]
     pub fn cut(one: &[Address], other: &[Address]) -> OpenFault {
-        Sever { from: target(one), to: target(other), direction: Direction::Both }.into()
+        Sever { from: Target::of_hosts(one), to: Target::of_hosts(other), direction: Direction::Both }.into()
     }
 
     #[must_use]
     pub fn hold(from: &[Address], to: &[Address]) -> OpenFault {
-        Hold { rate: Ratio::ONE, until: Release::Lifted, from: target(from), to: target(to) }.into()
+        Hold {
+            rate: Ratio::ONE,
+            until: Release::Lifted,
+            from: Target::of_hosts(from),
+            to: Target::of_hosts(to),
+        }
+        .into()
     }
 
     #[must_use]
     pub fn kill(hosts: &[Address]) -> OpenFault {
-        Crash { target: target(hosts), after_effects: None, unsynced: CrashLoss::Nothing }.into()
+        Crash { target: Target::of_hosts(hosts), after_effects: None, unsynced: CrashLoss::Nothing }.into()
     }
 
     #[must_use]
     pub fn power_off(hosts: &[Address]) -> OpenFault {
-        Crash { target: target(hosts), after_effects: None, unsynced: crate::fault::power_loss() }.into()
+        Crash { target: Target::of_hosts(hosts), after_effects: None, unsynced: crate::fault::power_loss() }
+            .into()
     }
 
     #[must_use]
     pub fn pause(hosts: &[Address]) -> OpenFault {
-        Pause { target: target(hosts) }.into()
+        Pause { target: Target::of_hosts(hosts) }.into()
     }
 }
 

@@ -44,7 +44,7 @@ impl Profile {
     ];
 
     /// The kinds of the profile, ordered by number.
-    pub fn all_kinds(self) -> impl Iterator<Item = OpenKind> {
+    pub fn kinds(self) -> impl Iterator<Item = OpenKind> {
         OpenKind::ALL.iter().copied().filter(move |&kind| self.has(kind))
     }
 

@@ -203,7 +203,7 @@ pub(super) mod tests {
                 }
             }
             let kinds: Vec<OpenKind> =
-                profile.all_kinds().filter(|kind| kind.unfit(participants.facts).is_none()).collect();
+                profile.kinds().filter(|kind| kind.unfit(participants.facts).is_none()).collect();
             assert_eq!(drawn.keys().copied().collect::<Vec<_>>(), kinds, "{profile}");
             assert!(drawn.values().all(|&faults| faults >= 5_000), "{profile}: {drawn:?}");
         }

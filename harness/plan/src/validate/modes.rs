@@ -30,10 +30,7 @@ impl OpenScenario {
             }
             for (name, mode) in modes {
                 let path = format!("modes.{group}.{name}");
-                let misuse = crate::configure::check_settings(&mode.params).err();
-                problems.extend(
-                    misuse.map(|problem| Problem { path: format!("{path}.{}", problem.path), ..problem }),
-                );
+
                 if mode.weight == 0 {
                     let problem =
                         Problem::new(format!("{path}.weight"), "a mode without weight is never drawn");

@@ -8,7 +8,6 @@ use stormglass_core::time::Time;
 use super::network_and_disk::{check_atomic_write, check_latency, check_network};
 use super::references::spares_clients;
 use super::size::{too_many_clients, too_many_nodes};
-use crate::compat::named_nodes::{listed_clients, numbered_part};
 use crate::fault::Target;
 use crate::plan::{Disks, FORMAT, Network, OpenPlan, OpenPlannedFault, Timeline};
 use crate::problem::Problem;
@@ -164,12 +163,12 @@ impl OpenPlan {
     pub(super) fn check_targets(&self, path: &str, fault: &OpenPlannedFault, problems: &mut Vec<Problem>) {
         for (field, target) in fault.inject.fields() {
             let path = format!("{path}.{field}");
-            for client in listed_clients(&target) {
+            for client in target.listed_clients() {
                 problems.extend(
                     spares_clients(&path, &fault.inject).or_else(|| self.absent(path.clone(), client)),
                 );
             }
-            let nodes = match numbered_part(target) {
+            let nodes = match target.numbered_part() {
                 Target::Nodes(nodes) => nodes,
                 Target::Random(count) if count as usize > self.cluster.nodes().len() => {
                     let max = self.cluster.nodes().len();

@@ -2,7 +2,6 @@
 
 use stormglass_core::id::Address;
 
-use crate::compat::named_nodes::{listed_clients, numbered_part};
 use crate::count::Count;
 use crate::fault::{OpenFault, Target};
 use crate::kind::Family;
@@ -72,10 +71,10 @@ impl OpenScenario {
     pub(super) fn check_targets(&self, path: &str, fault: &OpenFault, problems: &mut Vec<Problem>) {
         for (field, target) in fault.fields() {
             let path = format!("{path}.{}.{field}", fault.name());
-            for client in listed_clients(&target) {
+            for client in target.listed_clients() {
                 problems.extend(spares_clients(&path, fault).or_else(|| self.absent(path.clone(), client)));
             }
-            let target = numbered_part(target);
+            let target = target.numbered_part();
             match &target {
                 Target::Nodes(nodes) if nodes.is_empty() => problems
                     .push(Problem::new(path, "the list of nodes is empty").expected("at least one node")),

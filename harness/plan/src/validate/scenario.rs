@@ -235,7 +235,7 @@ impl OpenScenario {
                     "`except` only applies to profiles".to_owned(),
                     format!("remove {kind} from `faults` instead"),
                 )
-            } else if !nemesis.profile.all_kinds().any(|other| other == *kind) {
+            } else if !nemesis.profile.kinds().any(|other| other == *kind) {
                 let what = format!("the profile `{}` does not contain {kind}", nemesis.profile);
                 (what, "remove it from this list".to_owned())
             } else {

@@ -4,7 +4,6 @@ use stormglass_core::facts::Facts;
 use stormglass_core::time::{Duration, Time};
 
 use super::triggers::of_trigger;
-use crate::compat::named_nodes::listed_clients;
 use crate::fault::{OpenFault, Target};
 use crate::internal::script::host_of;
 use crate::kind::{Family, OpenKind};
@@ -86,7 +85,7 @@ pub fn check_fault(plan: &OpenPlan, facts: Facts, fault: &OpenFault) -> Result<(
         problems.push(Problem::new(name, "this fault needs regions, and the scenario has none"));
     }
     let hits_script =
-        |target: &Target| listed_clients(target).into_iter().any(|it| Some(it) == host_of(plan));
+        |target: &Target| target.listed_clients().into_iter().any(|it| Some(it) == host_of(plan));
     if kind.family() != Family::Network && fault.targets().iter().any(hits_script) {
         problems.push(Problem::new(name, "only faults of the network can target the script"));
     }

@@ -3,7 +3,7 @@
 use stormglass_core::id::Address;
 
 use crate::fault::OpenFault;
-use crate::internal::points::{TargetNode, nodes_of};
+use crate::fault::TargetNode;
 use crate::plan::OpenPlan;
 use crate::problem::Problem;
 use crate::scenario::OpenScenario;
@@ -70,7 +70,7 @@ fn of_fault(
     plan: Option<&OpenPlan>,
 ) -> Option<Problem> {
     for (field, target) in fault.fields() {
-        for node in nodes_of(&target).unwrap_or_default() {
+        for node in target.listed().iter().cloned() {
             if let TargetNode::Named(name) = node
                 && !names.contains(&&name[..])
             {

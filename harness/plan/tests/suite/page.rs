@@ -6,10 +6,11 @@ use stormglass_core::op::kv::KvOp;
 use stormglass_core::random::Seed;
 use stormglass_core::time::Duration;
 use stormglass_plan::fault::{Clients, Direction, Fault, Partition, Target};
+use stormglass_plan::kind::Family;
 use stormglass_plan::kind::Kind;
 use stormglass_plan::latency::Latency;
 use stormglass_plan::nemesis::Shape;
-use stormglass_plan::nemesis::{Features, Intensity, Nemesis};
+use stormglass_plan::nemesis::{Intensity, Nemesis};
 use stormglass_plan::plan;
 use stormglass_plan::plan::{DirectedLink, Link, Network};
 use stormglass_plan::scenario::{Ids, Scenario, TimedFault};
@@ -149,8 +150,9 @@ fn a_page_has_at_most_sixty_lines_of_limited_length() {
     }
 }
 
-/// All kinds that need neither regions nor encoded messages.
+/// The kinds up to `stale-client` that need neither regions nor encoded messages.
 fn every_kind() -> Vec<Kind> {
-    let needs_nothing = |kind: &Kind| Features { clients: true, ..Features::default() }.allow(*kind);
+    let needs_nothing =
+        |kind: &Kind| *kind <= Kind::StaleClient && kind.family() != Family::Region && *kind != Kind::Corrupt;
     Kind::ALL.iter().copied().filter(needs_nothing).collect()
 }

@@ -63,7 +63,7 @@ fn dense_storms_are_short_and_their_faults_follow_events() {
     assert!(count(&dense, |plan| plan.faults.iter().any(is_instant)) > 30);
     let events = |plans: &[Plan]| -> BTreeSet<String> {
         let triggers =
-            plans.iter().flat_map(|plan| plan.faults.iter().filter_map(|fault| plan.trigger(fault.id)));
+            plans.iter().flat_map(|plan| plan.faults.iter().filter_map(|fault| fault.after.clone()));
         let event = |trigger| {
             if let Trigger::Event { kind, .. } = trigger { kind.to_string() } else { unreachable!() }
         };
@@ -78,7 +78,7 @@ fn narrow_storms_are_short_and_repeat_few_kinds_of_faults_on_few_nodes() {
     let nodes = |plans: &[Plan]| plans.iter().map(|plan| plan.cluster.nodes().len()).sum::<usize>();
     assert!(nodes(&narrow) * 4 < nodes(&spread) * 3);
     assert!(narrow.iter().all(|plan| plan.timeline.chaos < spread[0].timeline.chaos));
-    for plan in narrow.iter().map(|plan| plan.open().unwrap()) {
+    for plan in narrow.iter().map(|plan| plan) {
         let kinds = BTreeSet::from_iter(plan.faults.iter().map(|it| it.inject.kind().name()));
         assert!(kinds.iter().filter(|&&kind| kind != "delay").count() <= 2, "{kinds:?}");
     }
@@ -117,13 +117,17 @@ fn some_dense_storms_mostly_read_unless_the_workload_has_no_reads_or_keeps_its_r
 #[test]
 fn a_service_with_probes_every_30_seconds_meets_outages_of_minutes() {
     let defaults = "probe-interval = '30s'\nname = 'east'".parse().unwrap();
-    let drawn = plans(&storm().with_timers_of(&defaults, &|_| false));
+    let with_timers = |mut scenario: Scenario| {
+        scenario.follow_timers_of(&defaults, &|_| false);
+        plans(&scenario)
+    };
+    let drawn = with_timers(storm());
     let is_long = |fault: &PlannedFault| fault.inject.kind() == Kind::Crash && lasts(fault) > SECOND * 90;
     let long: Vec<&Plan> = drawn.iter().filter(|plan| plan.faults.iter().any(is_long)).collect();
     assert!(long.len() >= 3, "{} of 300", long.len());
     assert!(long.iter().all(|plan| plan.timeline.settle.since(plan.timeline.heal) >= SECOND * 60));
     // The scenario replaces a default.
-    let quick = plans(&storm().param("probe-interval", "1s").with_timers_of(&defaults, &|_| false));
+    let quick = with_timers(storm().param("probe-interval", "1s"));
     assert!(quick.iter().flat_map(|plan| &plan.faults).all(|fault| lasts(fault) <= SECOND * 22));
 }
 
@@ -145,14 +149,17 @@ fn bounds_and_timed_faults_keep_their_phases_and_light_storms_are_never_dense() 
     let timeline = storm().phases.timeline();
     let bounded = Scenario { availability: Some(Bounds::default()), ..storm().timers([SECOND * 30]) };
     assert!(plans(&bounded).iter().all(|plan| plan.timeline == timeline));
-    let crash =
-        TimedFault { at: timeline.chaos, lasts: None, repeat: None, inject: Fault::crash(Target::One) };
+    let crash = TimedFault {
+        at: timeline.chaos,
+        lasts: None,
+        after: None,
+        repeat: None,
+        inject: Fault::crash(Target::One),
+    };
     let timed = Scenario { faults: vec![crash], ..storm() };
     assert!(plans(&timed).iter().all(|plan| plan.timeline.chaos >= timeline.chaos));
     let light = storm().nemesis(Nemesis { intensity: Intensity::Light, ..Nemesis::default() });
-    assert!(
-        plans(&light).iter().all(|plan| plan.faults.iter().all(|fault| plan.trigger(fault.id).is_none()))
-    );
+    assert!(plans(&light).iter().all(|plan| plan.faults.iter().all(|fault| fault.after.is_none())));
 }
 
 #[test]
@@ -178,7 +185,7 @@ fn with_modes() -> Scenario {
 fn each_seed_draws_one_mode_of_each_group_by_its_weight() {
     let mut drawn: BTreeMap<String, usize> = BTreeMap::new();
     for plan in plans(&with_modes().nodes(5)) {
-        *drawn.entry(plan.settings().to_string().replace('\n', " ")).or_default() += 1;
+        *drawn.entry(plan.params.to_string().replace('\n', " ")).or_default() += 1;
     }
     let counts: Vec<usize> = drawn.values().copied().collect();
     // The expected numbers are 112, 112, 37 and 37.

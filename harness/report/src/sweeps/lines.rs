@@ -6,6 +6,7 @@ use serde::Serialize;
 use serde_json::{Value, json};
 use stormglass_plan::effect::Effects;
 use stormglass_plan::internal::{Diagnosis, script};
+use stormglass_plan::kind::Kind;
 use stormglass_story::internal::{BeyondGroup, Claims};
 
 use super::{ReportedFailure, ScenarioResult};
@@ -15,6 +16,9 @@ use crate::reach::Reached;
 use crate::resilience::Surveyed;
 use crate::result::Outcome;
 use crate::summary::Summary;
+
+/// The kinds from this one on are in `more-effects`.
+const FIRST_OF_MORE_EFFECTS: Kind = Kind::Reject;
 
 /// One line for each scenario, in order.
 #[must_use]
@@ -30,6 +34,8 @@ pub fn json_lines_with(results: &[ScenarioResult<'_>], surveys: &[Option<Surveye
         let reached = Reached::of(result.scenario, result.tally);
         let is_measured = result.tally.availability.is_some();
         let (test, claims) = (script::test_of(result.scenario), result.tally.claims(result.scenario));
+        let mut effects = result.tally.effects.clone();
+        let more_effects = effects.split_off(&FIRST_OF_MORE_EFFECTS);
         let line = Line {
             scenario: &result.scenario.name,
             warnings: test.as_ref().map(|_| claims.warnings()),
@@ -44,13 +50,12 @@ pub fn json_lines_with(results: &[ScenarioResult<'_>], surveys: &[Option<Surveye
                 .into_iter()
                 .chain(result.has_unchecked_alerts().then_some("alerts"))
                 .collect(),
-            summary: Summary { figures: result.tally.figures.measurements(), ..Summary::of(result.tally) },
-            more_effects: result
-                .tally
-                .all_effects()
-                .into_iter()
-                .filter(|(kind, _)| kind.closed().is_none())
-                .collect(),
+            summary: Summary {
+                figures: result.tally.figures.measurements(),
+                effects,
+                ..Summary::of(result.tally)
+            },
+            more_effects,
             measures: is_measured.then(|| figures_json::figures(&result.tally.common_figures)),
             distributions: is_measured.then(|| figures_json::distributions(result.tally)),
             checks: &checks,
@@ -98,7 +103,7 @@ struct Line<'r> {
     not_checked: Vec<&'r str>,
     #[serde(flatten)]
     summary: Summary,
-    /// The kinds that `effects` cannot have, because programs read it as a `Summary`.
+
     #[serde(rename = "more-effects", skip_serializing_if = "Effects::is_empty")]
     more_effects: Effects,
     /// The figures that every system has, if the sweep measured them.

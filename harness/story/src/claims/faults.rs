@@ -64,7 +64,7 @@ pub(super) fn add_effects(claims: &mut Claims, scenario: &Scenario, tally: &Tall
     if !spared.is_empty() {
         claims.warn(format!("the `budget` spared every node from {}", spared.join(", ")));
     }
-    for (kind, (faults, effect)) in tally.all_effects() {
+    for (&kind, &(faults, effect)) in &tally.effects {
         // Every storm draws it, although many programs have one thread.
         let is_unasked =
             kind == OpenKind::Preempt && scenario.nemesis.as_ref().is_some_and(|it| it.faults.is_none());
@@ -93,8 +93,7 @@ pub(super) fn add_blocks(claims: &mut Claims, scenario: &Scenario, tally: &Tally
     if !tally.figures.0.contains_key(&HAS_BLOCK.name()[..]) {
         return;
     }
-    let is_off =
-        || scenario.open().is_ok_and(|it| it.nemesis.is_some_and(|nemesis| nemesis.tries == Some(0)));
+    let is_off = || scenario.nemesis.as_ref().is_some_and(|nemesis| nemesis.tries == Some(0));
     let (weight, why) = match tally.searched() {
         Some(counts) if counts.one_fault.tries == 0 => {
             (Weight::Required, "they have no point at which a kind of fault of the nemesis fits")
@@ -128,7 +127,7 @@ pub(super) fn add_failover(claims: &mut Claims, scenario: &Scenario, checked: &C
 /// The script of real programs is among their settings.
 pub(super) fn has_script(scenario: &Scenario) -> bool {
     scenario.params.contains_key("program") && scenario.params.contains_key("script")
-        || scenario.open().is_ok_and(|it| it.script.is_some())
+        || scenario.script.is_some()
 }
 
 /// The warning for a scenario with random outages, if no run had one.
@@ -147,7 +146,7 @@ pub(crate) fn without_outages(tally: &Tally, scenario: &Scenario) -> Option<Stri
 /// Names a crash that never came, or a fault of a disk or a process that did nothing while no other one destroyed anything. A cut of the
 /// network has happened even if no message tried to cross it.
 pub(crate) fn never_happened(tally: &Tally, of: &str) -> Option<String> {
-    let effects = tally.all_effects();
+    let effects = &tally.effects;
     let is_mild = |it: &Effect| it.dropped + it.downs + it.bytes + it.syncs + it.accesses == 0;
     let are_mild = effects.values().all(|(_, effect)| is_mild(effect));
     let (kind, _) = effects.iter().filter(|(_, (_, effect))| effect.is_none()).find(|(kind, _)| {

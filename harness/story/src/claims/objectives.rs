@@ -122,7 +122,7 @@ fn add_setting(claims: &mut Claims, scenario: &Scenario, key: &str, figure: Opti
         return;
     }
     // An operator may ask for an older state on purpose.
-    let weight = match (is_strict(scenario), scenario.open().is_ok_and(|it| it.changes.steps.is_empty())) {
+    let weight = match (is_strict(scenario), scenario.changes.steps.is_empty()) {
         (true, true) => Weight::Required,
         (true, false) => Weight::Expected,
         (false, _) => Weight::Notable,

@@ -14,8 +14,9 @@ use stormglass_core::prelude::*;
 use stormglass_core::time::Time;
 use stormglass_core::trace::Record;
 use stormglass_plan::change::Change;
+use stormglass_plan::configure::Configuration;
 use stormglass_plan::configure::SettingsSchema;
-use stormglass_plan::configure::system_settings;
+
 use stormglass_plan::operation::Op;
 use stormglass_plan::plan::Plan;
 use stormglass_plan::problem::Problem;
@@ -95,10 +96,9 @@ impl<S: System<Op: Operations>> AnySystem for Fixed<S> {
 
     fn configure(
         &self,
-        params: &toml::Table,
-        bug: Option<&str>,
+        Configuration { params, bug, .. }: Configuration<'_>,
     ) -> Result<Arc<dyn ConfiguredSystem>, Problem> {
-        if bug.is_some() || !system_settings::<toml::Table>(params)?.is_empty() {
+        if bug.is_some() || !params.is_empty() {
             let problem = Problem::new(
                 bug.map_or("params", |_| "bug"),
                 "this system has no settings and no planted bugs",

@@ -84,7 +84,7 @@ fn long_a_wait_that_branches_on_its_state_ends_after_the_limit() {
 
 #[test]
 #[ignore = "computes for long: just races-test"]
-fn all_kinds_of_busy_waits_end() {
+fn kinds_of_busy_waits_end() {
     let folder = built(SOURCE);
     for arguments in ["draws signal", "draws often", "draws-after-work", "multiplies", "holds-a-lock"] {
         assert_ends(&folder, "--seed 1", arguments);

@@ -16,7 +16,7 @@ use crate::layout::Layout;
 
 /// What an operator is paged for.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
-pub enum Alert {
+pub(crate) enum Alert {
     /// A region fails its probes, or all its nodes are silent.
     Region(Region),
     /// All nodes of this zone of a region are silent.

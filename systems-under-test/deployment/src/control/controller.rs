@@ -138,7 +138,7 @@ impl Controller {
                 let reply = server.reply(zone, query, healthy);
                 self.answers.record(from, reply, healthy);
                 let is_new = self.last_answers.insert(query.name, reply.answer) != Some(reply.answer);
-                if is_new && !layout.settings().has_closed_events {
+                if is_new {
                     cx.emit(Event::Answered(from, Box::new(reply.answer)));
                 }
                 if self.directory.leader().is_none() && matches!(reply.answer, Answer::Records(..)) {

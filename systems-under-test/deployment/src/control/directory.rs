@@ -10,7 +10,7 @@ use crate::layout::Layout;
 
 /// The replicated state of the controllers.
 #[derive(Clone, Debug, Default, Serialize, Deserialize)]
-pub struct Directory {
+pub(crate) struct Directory {
     pub(crate) appointment: Appointment,
     /// The latest epoch whose primary has passed its probes.
     pub(crate) verified: Epoch,

@@ -44,7 +44,7 @@ pub(crate) const fn time_of_probe(value: u64) -> Duration {
 
 /// What one observer believes.
 #[derive(Clone, Debug, Serialize, Deserialize)]
-pub struct Report {
+pub(crate) struct Report {
     /// The time of the poll, by the clock of the leader. The opinions are not older.
     pub(super) polled: Time,
     /// The latest epoch in which a probe of the primary has succeeded.
@@ -152,7 +152,7 @@ impl Observer {
     pub(super) fn on_round(&mut self, layout: &Layout, cx: &mut Cx<'_>) {
         let sequence = sequence_at(cx.elapsed());
         self.nodes.on_round(cx.elapsed());
-        self.find_silent(layout, cx);
+        self.find_silent(cx);
         self.round += 1;
         for (region, target) in self.targets.iter_mut().enumerate() {
             if target.dormant && !target.is_off(layout) {
@@ -224,15 +224,15 @@ impl Observer {
         self.appointment = (appointment, sequence_at(now));
     }
 
-    fn find_silent(&mut self, layout: &Layout, cx: &mut Cx<'_>) {
+    fn find_silent(&mut self, cx: &mut Cx<'_>) {
         let before = std::mem::replace(&mut self.silent, self.nodes.silent(cx.elapsed()));
-        if before != self.silent && !layout.settings().has_closed_events {
+        if before != self.silent {
             cx.emit(Event::Silent(self.silent.clone()));
         }
     }
 
     pub(super) fn report(&mut self, polled: Time, layout: &Layout, cx: &mut Cx<'_>) -> Report {
-        self.find_silent(layout, cx);
+        self.find_silent(cx);
         let now = cx.elapsed();
         let (observed, settings) = (self.nodes.clock().read(now), layout.settings());
         let recent = |at: Time| now.since(at) < settings.detection / 2;

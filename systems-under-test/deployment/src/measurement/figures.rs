@@ -5,7 +5,6 @@
 use std::ops::Range;
 
 use stormglass_core::prelude::*;
-use stormglass_plan::change::Changes;
 use stormglass_plan::fault::Fault;
 use stormglass_subject::Measures;
 
@@ -113,7 +112,7 @@ fn is_single_fault(run: &Run<'_>) -> bool {
     run.plan.outages.is_none()
         && run.plan.faults.len() <= 1
         && run.system.settings.automatic_failover
-        && Changes::of(&run.plan.params).steps.is_empty()
+        && run.plan.changes.steps.is_empty()
 }
 
 /// See [`formulas::availability`]. `None` unless all faults are random outages.

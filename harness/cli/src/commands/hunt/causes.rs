@@ -130,7 +130,7 @@ fn sorts(report: &Report) -> BTreeSet<String> {
         (_, Family::Clock) => "a wrong clock",
         (_, Family::Load) => "a fault of clients",
     };
-    report.all_effects().keys().map(|kind| sort(kind).to_owned()).collect()
+    report.effects.keys().map(|kind| sort(kind).to_owned()).collect()
 }
 
 impl Cause {

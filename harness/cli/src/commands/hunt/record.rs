@@ -47,8 +47,10 @@ pub(super) fn usual_folder(scenario: &Scenario) -> PathBuf {
     let folder = |checksum| {
         failures_folder().with_file_name("hunts").join(format!("{}-{checksum}", files::stem(&scenario.name)))
     };
-    Some(folder(former_checksum(scenario)))
-        .filter(|it| it.exists())
+    former_checksums(scenario)
+        .map(folder)
+        .into_iter()
+        .find(|it| it.exists())
         .unwrap_or_else(|| folder(checksum(scenario)))
 }
 
@@ -57,13 +59,14 @@ fn checksum(scenario: &Scenario) -> String {
     checksum_as_written(&variables::concealed(scenario))
 }
 
-/// The checksum in a hunt of an older release, whose scenarios had only the values of their variables.
-fn former_checksum(scenario: &Scenario) -> String {
-    let mut former = scenario.clone();
-    if former.params.contains_key("program") {
-        former.params.remove(variables::KEY);
+/// The checksums in the hunts of b1654621, and of 654261e6, whose scenarios had only the values of their variables.
+fn former_checksums(scenario: &Scenario) -> [String; 2] {
+    let mut with_values = scenario.clone();
+    if with_values.params.contains_key("program") {
+        with_values.params.remove(variables::KEY);
     }
-    checksum_as_written(&former)
+    [variables::concealed(scenario), with_values]
+        .map(|it| checksum_as_written(&stormglass_files::migrate::packed(it)))
 }
 
 fn checksum_as_written(scenario: &Scenario) -> String {
@@ -105,7 +108,9 @@ impl Record {
         };
         match () {
             () if record.format != FORMAT => Err(refused("was written by a newer release")),
-            () if ![checksum(scenario), former_checksum(scenario)].contains(&record.scenario) => {
+            () if record.scenario != checksum(scenario)
+                && !former_checksums(scenario).contains(&record.scenario) =>
+            {
                 Err(refused("belongs to another scenario, or to other values"))
             }
             () => Ok((record, lock)),

@@ -52,7 +52,7 @@ fn conditions_and_points_are_counted_and_reports_change_no_digest() {
     let scenario = Scenario::named("ticks/test").about("It ticks.").system("ticks").nodes(1).clients(0);
     for (rate, count) in [(None, 0), (Some(Ratio::from_percent(100)), 1)] {
         let mut plan = stormglass_plan::plan::<KvOp>(&scenario, Seed(1)).unwrap();
-        plan.set_buggify("tick", rate);
+        plan.buggify.extend(rate.map(|rate| ("tick".to_owned(), rate)));
         let plan = Arc::new(plan);
         let [run, plain] = [true, false].map(|it| TurmoilHosts.run(&Hosted(Ticks(it)), &plan, Tracing::Off));
         let figures: Vec<String> = run.figures.iter().map(|it| format!("{} {}", it.name, it.value)).collect();

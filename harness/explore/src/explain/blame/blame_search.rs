@@ -67,7 +67,7 @@ impl<'i> BlameSearch<'i> {
             };
         }
         let mut walk = || {
-            let mut simulation = trial.system.start(&trial.closed, Tracing::Off);
+            let mut simulation = trial.system.start(&trial.plan, Tracing::Off);
             let (mut events, mut more) = (0, true);
             while more {
                 more = simulation.step(until);
@@ -134,7 +134,7 @@ impl<'i> BlameSearch<'i> {
         let mut records: Vec<Event> = self.trace.clone().unwrap_or_default();
         let traced = || {
             let mut simulation =
-                fresh_thread::start_again(&self.trial.system, &self.trial.closed, Tracing::Off);
+                fresh_thread::start_again(&self.trial.system, &self.trial.plan, Tracing::Off);
             if let Some(before) = before {
                 simulation.run_until(before);
             }

@@ -111,7 +111,7 @@ impl<'f> ForkWorker<'f> {
 impl Worker<ForkRequest> for ForkWorker<'_> {
     fn begin(&mut self, request: &ForkRequest) {
         let ForkRequest { trial, after, low, .. } = request;
-        let plan = &trial.closed;
+        let plan = &trial.plan;
         if !self.can_copy {
             return;
         }
@@ -124,7 +124,7 @@ impl Worker<ForkRequest> for ForkWorker<'_> {
             _ => {}
         }
         // If the run panics before this moment, so does every fork.
-        let advance = || if Arc::ptr_eq(plan, &self.trial.closed) { self.at(*after) } else { start(trial) };
+        let advance = || if Arc::ptr_eq(plan, &self.trial.plan) { self.at(*after) } else { start(trial) };
         let simulation = catch_panic(advance).ok();
         self.paused =
             simulation.map(|simulation| PausedRun { plan: plan.clone(), after: *after, simulation });
@@ -165,5 +165,5 @@ impl Worker<ForkRequest> for ForkWorker<'_> {
 }
 
 fn start(trial: &Trial) -> Box<dyn Simulation> {
-    trial.system.start(&trial.closed, Tracing::Off)
+    trial.system.start(&trial.plan, Tracing::Off)
 }

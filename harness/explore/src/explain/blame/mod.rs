@@ -21,7 +21,6 @@ mod forks;
 
 use stormglass_core::time::Time;
 
-pub use crate::compat::blame::*;
 pub use forks::Forks;
 
 pub(crate) use blame_search::BlameSearch;

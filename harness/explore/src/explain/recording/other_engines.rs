@@ -78,7 +78,7 @@ pub(super) fn record(trial: &Trial, messages: Messages) -> Result<(Recording, In
     .unzip();
     let recording = recording.unwrap_or_else(|| record(&[Time::ZERO..=Time::MAX]).0);
     let traffic =
-        run.map(|run| Traffic::of(&trial.closed, &run.request_results(&trial.closed))).unwrap_or_default();
+        run.map(|run| Traffic::of(&trial.plan, &run.request_results(&trial.plan))).unwrap_or_default();
     let mut incident = survey.into_incident(traffic, messages, excerpts);
     if !can_probe {
         incident.remarks.push(format!("A run on {engine} shows no states, clocks or milestones."));

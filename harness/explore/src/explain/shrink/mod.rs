@@ -63,7 +63,6 @@ use std::sync::Arc;
 
 use stormglass_plan::plan::{OpenPlan, Plan};
 
-pub use crate::compat::shrink::*;
 pub use effort::Effort;
 pub use finding::{Attempt, Finding, Signature, Trial};
 
@@ -108,7 +107,7 @@ pub struct Smallest {
 pub fn shrink(trial: &dyn Trial, plan: Plan, options: &Options<'_>) -> Option<Smallest> {
     shrink_open(
         &|plan, _| trial.attempt(&Arc::new(OpenPlan::clone(plan).into())),
-        plan.open().ok()?,
+        plan.clone(),
         &premise::NONE,
         1,
         options,

@@ -25,8 +25,6 @@ pub(super) type Pass = fn(&mut Search<'_>);
 /// Gets the original plan, and then each plan that replaces it.
 pub(crate) type OnBest<'b> = &'b dyn Fn(&Arc<OpenPlan>);
 
-pub use crate::compat::search::*;
-
 /// The default effort has this many runs of the original failure besides the usual work, because long runs need more.
 const LONG_RUNS: u64 = 32;
 

@@ -5,7 +5,7 @@ use stormglass_core::internal::event::{Event, HostState, Note};
 use stormglass_core::system::Role;
 use stormglass_plan::engine::InjectedFault;
 use stormglass_plan::fault::Target;
-use stormglass_plan::internal::points::listed_clients;
+
 use stormglass_plan::plan::OpenPlan;
 
 use super::TracedRun;
@@ -59,7 +59,7 @@ fn begins(record: &Event, plan: &OpenPlan, injected: &InjectedFault, names: &Hos
     if let Some(target) = fault.targets_mut().into_iter().next()
         && !matches!(target, Target::All | Target::Clients(_))
         && !on.is_empty()
-        && listed_clients(target).is_empty()
+        && target.listed_clients().is_empty()
     {
         *target = Target::Nodes(on);
     }

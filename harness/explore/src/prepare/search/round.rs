@@ -14,7 +14,7 @@ use stormglass_plan::kind::{Family, OpenKind};
 use stormglass_plan::nemesis::Shape;
 use stormglass_plan::plan::{Disks, OpenPlan};
 use stormglass_plan::problem::Problem;
-use stormglass_plan::scenario::{OpenScenario, Scenario};
+use stormglass_plan::scenario::OpenScenario;
 use stormglass_plan::trigger::NodeEvent;
 
 use super::address::{Address, TRIES};
@@ -181,8 +181,8 @@ fn draw(case: &Prepared, scenario: &OpenScenario, base: u64) -> Result<(OpenScen
     calm.nemesis
         .iter_mut()
         .for_each(|nemesis| (nemesis.faults, nemesis.except) = (Some(vec![OpenKind::Pause]), Vec::new()));
-    let closed = Scenario::from(calm.clone());
-    let system = case.setup.subject.configure(&closed.params, closed.bug.as_deref())?;
+
+    let system = case.setup.subject.configure(calm.configuration())?;
     Ok((scenario, Prepared { system, ..case.clone() }.draw(&PlanSource::of(calm), seed)?))
 }
 
@@ -191,7 +191,7 @@ fn ground(scenario: &OpenScenario, drawn: &Trial, written_timer: Duration) -> Gr
         (OpenPlan::clone(&drawn.plan), drawn.system.facts(), &drawn.setup.promises);
     let is_promised = |hazard| promises.is_empty() || promises.contains(&hazard);
     let nemesis = scenario.nemesis.clone().unwrap_or_default();
-    let may_destroy = !calm.budget.is_declared() || drawn.system.may_lose_a_copy(&drawn.closed);
+    let may_destroy = !calm.budget.is_declared() || drawn.system.may_lose_a_copy(&drawn.plan);
     let mut kinds = nemesis.kinds(scenario.features());
     kinds.retain(|&kind| {
         kind.unfit(facts).is_none()

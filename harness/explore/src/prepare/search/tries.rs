@@ -1,13 +1,12 @@
 //! Turns a recipe and a point into an ordinary plan: the run up to the point, the faults, a little work, and the last phases.
 
 use stormglass_core::disk::CrashLoss;
-use stormglass_core::id::Address;
 use stormglass_core::numbered::sort_by_key;
 use stormglass_core::random::Ratio;
 use stormglass_core::time::{Duration, Skew, Time};
 use stormglass_plan::fault::*;
 use stormglass_plan::internal::classes::{Class, ClassKind, Sighting};
-use stormglass_plan::internal::points::{TargetNode, named_event, target_of};
+use stormglass_plan::internal::points::named_event;
 use stormglass_plan::internal::script::{SEARCHED, TRIED};
 use stormglass_plan::kind::OpenKind;
 use stormglass_plan::latency::Latency;
@@ -97,12 +96,7 @@ impl Ground {
             When::Later => (point.at + self.long / 2, None, point.at + self.long / 2),
             When::Afterwards => (point.at + self.long / 2 * 3, None, point.at + self.long / 2 * 3),
         };
-        let host = |index: usize| {
-            target_of(&[match plan.cluster.address_at(index) {
-                Address::Node(node) => TargetNode::Numbered(node),
-                Address::Client(client) => TargetNode::Client(client),
-            }])
-        };
+        let host = |index: usize| Target::of_hosts(&[plan.cluster.address_at(index)]);
         let (is_node, is_of_link) = (|index: usize| index < plan.cluster.nodes().len(), is_of_link(harm));
         let target = match whom {
             // The node of the point is chosen first.

@@ -11,7 +11,7 @@ use stormglass_core::random::Draws;
 use stormglass_core::sorted::SortedMap;
 use stormglass_core::system::Role;
 use stormglass_plan::fault::Target;
-use stormglass_plan::internal::points::{TargetNode, nodes_of};
+use stormglass_plan::fault::TargetNode;
 use stormglass_plan::plan::OpenPlan;
 use stormglass_plan::topology::{Place, Topology};
 
@@ -31,7 +31,10 @@ pub(super) struct Targets {
 impl Targets {
     /// The hosts that `target` means, in ascending order. Empty if there is none.
     pub(super) fn resolve(&self, target: &Target, draws: &mut Draws) -> Vec<usize> {
-        let Some(nodes) = nodes_of(target) else { return resolve(target, self, draws) };
+        resolve(target, self, draws)
+    }
+
+    fn listed(&self, nodes: &[TargetNode]) -> Vec<usize> {
         let is_meant = |&index: &usize| {
             nodes.iter().any(|node| match node {
                 TargetNode::Numbered(node) => self.plan.cluster.nodes().get(index) == Some(node),
@@ -44,7 +47,7 @@ impl Targets {
 
     /// Gives each new name in the target to the node that fits the plan's choice best.
     pub(super) fn name_nodes(&mut self, target: &Target, draws: &mut Draws) {
-        for node in nodes_of(target).unwrap_or_default() {
+        for node in target.listed().iter().cloned() {
             let TargetNode::Named(name) = node else { continue };
             let Some(choice) = self.plan.names.get(&name).filter(|_| self.names.get(&name).is_none()) else {
                 continue;
@@ -120,6 +123,7 @@ fn resolve(target: &Target, targets: &Targets, draws: &mut Draws) -> Vec<usize> 
             }
         }
         Target::Random(wanted) => some(*wanted as usize, &|_| true),
+        Target::Listed(nodes) => return targets.listed(nodes),
         Target::Role(name) => some(count, &|node| role(node).is_some_and(|role| role.0 == name)),
         Target::OneRegion | Target::Region(_) | Target::OneZone | Target::Zone(_) => {
             topology.map_or_else(Vec::new, |topology| {

@@ -242,10 +242,8 @@ pub(in crate::sim) fn start<M: Message, O: Value, R: Value>(
     })
 }
 
-/// The scenario with a script. An invalid one stays as it is, and is reported later.
+/// The scenario with a script.
 pub(in crate::sim) fn add_to(scenario: Scenario, limit: Option<Duration>) -> Scenario {
-    let Ok(mut open) = scenario.open() else { return scenario };
     let usual = script::Script::default();
-    open.script = Some(script::Script { limit: limit.unwrap_or(usual.limit), ..usual });
-    open.into()
+    Scenario { script: Some(script::Script { limit: limit.unwrap_or(usual.limit), ..usual }), ..scenario }
 }

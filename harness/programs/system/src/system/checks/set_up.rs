@@ -13,8 +13,7 @@ pub(super) const ABOUT: &str = "the nodes have started before the faults; a late
 
 /// Whether the faults have met nodes that had started.
 pub(crate) fn judge(run: &WholeRun<'_, impl CheckedSystem>) -> Judgement {
-    let Some(first) = run.plan.open().ok().and_then(|plan| plan.faults.iter().map(|fault| fault.at).min())
-    else {
+    let Some(first) = run.plan.faults.iter().map(|fault| fault.at).min() else {
         return Judgement::new(Verdict::Ok, Coverage::new("starts", 0, 0));
     };
     let figure = run.figures.iter().find(|figure| figure.name == FIGURE);

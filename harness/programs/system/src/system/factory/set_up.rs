@@ -71,46 +71,43 @@ impl Start {
     }
 }
 
-pub(crate) fn complete(closed: &mut Scenario) -> Result<(), Problem> {
-    let (programs, mut scenario) = (Programs::read(&closed.params)?, closed.open()?);
-    let has_commands = add_commands(&programs, &mut scenario)?;
-    let is_measured = is_measured(&programs, &scenario);
+pub(crate) fn complete(scenario: &mut Scenario) -> Result<(), Problem> {
+    let programs = Programs::read(&scenario.params)?;
+    let has_commands = add_commands(&programs, scenario)?;
+    let is_measured = is_measured(&programs, scenario);
     if is_measured || programs.settings.stack.is_some() {
-        let start = measure(&scenario)?;
+        let start = measure(scenario)?;
         if is_measured {
-            fit_phases(&programs, start.span, &mut scenario);
+            fit_phases(&programs, start.span, scenario);
         }
         if start.lacks_roles {
             set(&mut scenario.params, "lacks-roles", true.into());
         }
         if programs.settings.stack.is_some() {
-            add_users(&programs, start.rehearsed, has_commands, &mut scenario)?;
+            add_users(&programs, start.rehearsed, has_commands, scenario)?;
         }
     }
     if is_measured || has_commands {
         set(&mut scenario.params, "holds-faults", true.into());
     }
-    *closed = scenario.into();
     Ok(())
 }
 
 /// The same for a scenario whose nodes share no state.
-pub(crate) fn fit_to_patterns(closed: &mut Scenario) -> Result<(), Problem> {
-    if closed.nemesis.is_none() || closed.phases.warm_up != Phases::default().warm_up {
+pub(crate) fn fit_to_patterns(scenario: &mut Scenario) -> Result<(), Problem> {
+    if scenario.nemesis.is_none() || scenario.phases.warm_up != Phases::default().warm_up {
         return Ok(());
     }
     // Later steps report the mistakes of the settings.
-    let Ok(programs) = Programs::read(&closed.params) else { return Ok(()) };
-    let mut scenario = closed.open()?;
+    let Ok(programs) = Programs::read(&scenario.params) else { return Ok(()) };
     let mut modes = scenario.modes.values().flat_map(BTreeMap::values);
-    if is_measured(&programs, &scenario)
+    if is_measured(&programs, scenario)
         && modes.all(|mode| mode.fault.is_empty() && mode.change.is_empty())
         && programs.settings.groups.iter().any(|group| group.ready.is_some())
-        && let Ok(Start { span: start, .. }) = measure(&scenario)
+        && let Ok(Start { span: start, .. }) = measure(scenario)
         && start >= scenario.phases.warm_up
     {
-        fit_phases(&programs, start, &mut scenario);
-        *closed = scenario.into();
+        fit_phases(&programs, start, scenario);
     }
     Ok(())
 }
@@ -215,11 +212,11 @@ fn calm_plan(programs: &Programs, scenario: &OpenScenario) -> Result<Plan, Probl
     for mode in calm.modes.values_mut().flat_map(BTreeMap::values_mut) {
         (mode.fault, mode.change) = (Vec::new(), Vec::new());
     }
-    stormglass_plan::plan_for(programs, &calm.into(), Seed(0))
+    stormglass_plan::plan_for(programs, &calm, Seed(0))
 }
 
 fn measure(scenario: &OpenScenario) -> Result<Start, Problem> {
-    let programs = Programs::read(&Scenario::from(scenario.clone()).params)?;
+    let programs = Programs::read(&scenario.params)?;
     let plan = calm_plan(&programs, scenario)?;
     let key = format!("{plan:?} {:?}", inputs::images(&programs.settings));
     let known = KNOWN.lock().unwrap_or_else(PoisonError::into_inner).get(&key).cloned();

@@ -25,6 +25,7 @@ use stormglass_files::{Diagnostics, Source};
 use stormglass_kernel::MonitoredRun;
 use stormglass_kernel::internal::Director;
 use stormglass_plan::change::Change;
+use stormglass_plan::configure::Configuration;
 use stormglass_plan::configure::SettingsSchema;
 use stormglass_plan::operation::Op;
 use stormglass_plan::plan::Plan;
@@ -212,8 +213,7 @@ impl Subject for AnyWorkload {
         let Some(rehearsed) = settings.set_up.stack else { return Ok(case) };
         let mut warnings = rehearsed.gaps;
         // An experiment has phases of its own.
-        let has_survey =
-            settings.stack.is_some() && settings.change.is_empty() && scenario.open()?.faults.is_empty();
+        let has_survey = settings.stack.is_some() && settings.change.is_empty() && scenario.faults.is_empty();
         if settings.stack.is_some() && !has_survey {
             warnings.push(
                 "there is no resilience report, because the scenario has faults or changes at fixed times"
@@ -246,14 +246,12 @@ struct WithRealFiles(Arc<dyn AnySystem>, WorkloadKind, Option<Test>);
 #[deny(clippy::missing_trait_methods)]
 impl AnySystem for WithRealFiles {
     /// An error of `serde` has lost its place, so invalid settings are read again directly.
-    fn configure(
-        &self,
-        params: &toml::Table,
-        bug: Option<&str>,
-    ) -> Result<Arc<dyn ConfiguredSystem>, Problem> {
-        let params = &*for_test(self.2.as_ref(), params);
+    fn configure(&self, configuration: Configuration<'_>) -> Result<Arc<dyn ConfiguredSystem>, Problem> {
+        let params = &*for_test(self.2.as_ref(), configuration.params);
         let with_place = |problem| SystemSettings::read(params).err().unwrap_or(problem);
-        Ok(Arc::new(RewindingSystem(self.0.configure(params, bug).map_err(with_place)?)))
+        Ok(Arc::new(RewindingSystem(
+            self.0.configure(Configuration { params, ..configuration }).map_err(with_place)?,
+        )))
     }
 
     fn detail<'r>(&self, record: &'r Record) -> Detail<'r> {

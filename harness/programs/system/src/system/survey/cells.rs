@@ -8,7 +8,7 @@ use stormglass_core::random::Ratio;
 use stormglass_core::time::{Duration, Time};
 use stormglass_explore::internal::resilience::{ExperimentKind, ServiceFault};
 use stormglass_plan::fault::{Clients, Crash, Delay, Direction, Isolate, OpenFault, Replace, Target};
-use stormglass_plan::internal::points::{TargetNode, target_of};
+
 use stormglass_plan::latency::Latency;
 
 use super::observed::Observed;
@@ -46,7 +46,7 @@ pub(super) fn all(calm: &Observed, driver: Driver, window: &Range<Time>, outage:
 
 /// A deployment replaces all containers of a service, and the other faults hit its first one.
 pub(super) fn inject(fault: ServiceFault, hosts: &[Address]) -> OpenFault {
-    let target = target(&hosts[..1]);
+    let target = Target::of_hosts(&hosts[..1]);
     match fault {
         ServiceFault::Killed => Crash { target, after_effects: None, unsynced: CrashLoss::Nothing }.into(),
         ServiceFault::PowerLoss => {
@@ -56,16 +56,8 @@ pub(super) fn inject(fault: ServiceFault, hosts: &[Address]) -> OpenFault {
         ServiceFault::Slow => {
             Delay { add: Latency::Constant(SLOW), rate: Ratio::ONE, from: target, to: Target::All }.into()
         }
-        ServiceFault::Replaced => Replace::new(self::target(hosts)).into(),
+        ServiceFault::Replaced => Replace::new(Target::of_hosts(hosts)).into(),
     }
-}
-
-pub(super) fn target(hosts: &[Address]) -> Target {
-    let member = |host: &Address| match *host {
-        Address::Node(node) => TargetNode::Numbered(node),
-        Address::Client(client) => TargetNode::Client(client),
-    };
-    target_of(&Vec::from_iter(hosts.iter().map(member)))
 }
 
 /// A moment shortly before the callee answers. TCP has then acknowledged a request that takes long.

@@ -5,9 +5,10 @@ use std::ops::Range;
 
 use stormglass_core::time::{Duration, Time};
 use stormglass_explore::internal::resilience::ServiceFault;
+use stormglass_plan::fault::Target;
 use stormglass_plan::fault::{Exchange, ExchangeAction, GracefulRestart, Reject};
 
-use super::cells::{before_answer, inject, target};
+use super::cells::{before_answer, inject};
 use super::observed::Observed;
 use super::plans::{Driver, Setting};
 use crate::system::host::calls::Call;
@@ -125,7 +126,8 @@ impl Recipe {
         );
         let until_answer = call.executed.unwrap_or(call.began).since(before) + Duration::from_millis(20);
         let exchange = |action| {
-            let mut exchange = Exchange::new(action, target(&[call.caller]), target(&[call.callee]));
+            let mut exchange =
+                Exchange::new(action, Target::of_hosts(&[call.caller]), Target::of_hosts(&[call.callee]));
             (exchange.port, exchange.request) =
                 (Some(call.port), Some(call.class()).filter(|it| !it.is_empty()));
             exchange.into()
@@ -153,7 +155,7 @@ impl Recipe {
                 format!("{request} and its retries are refused"),
                 before,
                 RETRIES,
-                Reject::new(target(&[call.callee])).into(),
+                Reject::new(Target::of_hosts(&[call.callee])).into(),
             ),
             Recipe::KillCaller => (
                 format!("`{caller}` is killed during {request}"),
@@ -173,7 +175,7 @@ impl Recipe {
                     format!("`{callee}` is restarted during {request}"),
                     at,
                     BRIEF,
-                    GracefulRestart::new(target(&[call.callee])).into(),
+                    GracefulRestart::new(Target::of_hosts(&[call.callee])).into(),
                 )
             }
         };

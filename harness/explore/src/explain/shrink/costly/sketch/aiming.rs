@@ -82,7 +82,7 @@ impl Sketch {
             (None | Some(Target::All | Target::Clients(_)), _) => return,
             _ if matches!(fault.inject, OpenFault::StaleClient(_)) => return,
             (_, Style::Robust) if begun.hit_leader && self.pinned.cluster.nodes().len() > 1 => Target::Leader,
-            (Some(Target::Follower | Target::Role(_)), Style::Robust) => return,
+            (Some(Target::Follower | Target::Role(_) | Target::Listed(_)), Style::Robust) => return,
             _ => named,
         };
         set_target(&mut fault.inject, target);

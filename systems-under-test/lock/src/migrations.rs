@@ -1,9 +1,7 @@
-//! The names of the lock service with a single server, which older files and programs use.
+//! The names of the lock service with a single server, which older files use.
 
 use stormglass_subject::Migrations;
 use stormglass_subject::NameKind::{Bug, Check, Point, Setting};
-
-pub use stormglass_state_machines::{Session, Token};
 
 pub(crate) fn migrations() -> Migrations {
     let replicated_tokens = "tokens come from the replicated log";
