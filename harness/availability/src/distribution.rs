@@ -8,7 +8,6 @@
 //! the last fault that hit it. There is no sample without such a fault, or if a write was due and succeeded before the next election, which shows that
 //! some node still led.
 
-use stormglass_core::figure::{Figure, Key};
 use stormglass_core::sorted::SortedMap;
 use stormglass_core::time::Duration;
 
@@ -55,32 +54,6 @@ impl Distribution {
         bucket.map_or(Duration::ZERO, |&(largest, _)| largest)
     }
 
-    /// The name of the distribution that a figure with this name carries. Such a figure is no measurement of its own.
-    #[must_use]
-    pub fn name_in(figure: &str) -> Option<&str> {
-        if let Key::Distribution(name) = Key::of(figure) { Some(name) } else { None }
-    }
-
-    /// The distribution that a figure carries, and its name.
-    #[must_use]
-    pub fn in_figure(figure: &Figure) -> Option<(&str, Distribution)> {
-        let name = Distribution::name_in(&figure.name)?;
-        let mut words = figure.about.split(' ');
-        let mut distribution = Distribution { sum: words.next()?.parse().ok()?, ..Distribution::default() };
-        for word in words {
-            let (largest, count) = word.split_once(':')?;
-            distribution.count(Duration::from_nanos(largest.parse().ok()?), count.parse().ok()?);
-        }
-        Some((name, distribution))
-    }
-
-    /// A figure that carries the distribution in the report of a run. Its details list the sum and the buckets.
-    pub(crate) fn figure(&self, name: &str) -> Figure {
-        let buckets = self.buckets.values().map(|(largest, count)| format!("{}:{count}", largest.as_nanos()));
-        let words: Vec<String> = [self.sum.to_string()].into_iter().chain(buckets).collect();
-        Figure::time(&Key::Distribution(name).name(), self.mean()).about(words.join(" "))
-    }
-
     fn count(&mut self, value: Duration, count: u64) {
         let nanos = value.as_nanos();
         let dropped = (u64::BITS - nanos.leading_zeros()).saturating_sub(BITS);
@@ -113,8 +86,7 @@ mod tests {
         let (mut all, mut pooled) = (Vec::new(), Distribution::default());
         for bits in 1..45 {
             let run: Vec<u64> = (0..draws.between(1, 900)).map(|_| draws.below(1 << bits)).collect();
-            let figure = run.iter().copied().map(Duration::from_nanos).collect::<Distribution>().figure("x");
-            pooled.merge(&Distribution::in_figure(&figure).unwrap().1);
+            pooled.merge(&run.iter().copied().map(Duration::from_nanos).collect());
             all.extend(run);
         }
         all.sort_unstable();

@@ -196,8 +196,7 @@ impl Measures {
         figures
     }
 
-    /// The figures `time without a leader`, `failover time` and `mean latency`, and figures that [carry](Distribution::in_figure) all
-    /// their samples.
+    /// The figures `time without a leader`, `failover time` and `mean latency`.
     #[must_use]
     pub fn distribution_figures(&self) -> Vec<Figure> {
         let mut figures = Vec::new();
@@ -209,14 +208,25 @@ impl Measures {
             let figure =
                 |&(cause, time)| Figure::time(name, time).about(self.measured.events.describe(cause));
             figures.extend(times.iter().map(figure));
-            figures.push(times.iter().map(|&(_, time)| time).collect::<Distribution>().figure(name));
         }
         if !self.latencies.is_empty() {
             let latencies: Distribution = self.latencies.iter().copied().collect();
             figures.push(Figure::time("mean latency", latencies.mean()).about(LATENCY));
-            figures.push(latencies.figure(Measures::REQUEST_LATENCY));
         }
         figures
+    }
+
+    /// The samples of the same durations, by their names. A sweep pools them.
+    #[must_use]
+    pub fn distributions(&self) -> Vec<(&'static str, Distribution)> {
+        let of = |times: &[(Cause, Duration)]| times.iter().map(|&(_, time)| time).collect::<Distribution>();
+        let mut all = vec![
+            (Measures::WITHOUT_LEADER, of(&self.without_leader)),
+            (Measures::FAILOVER_TIME, of(&self.failover_times())),
+            (Measures::REQUEST_LATENCY, self.latencies.iter().copied().collect()),
+        ];
+        all.retain(|(_, distribution)| distribution.samples() > 0);
+        all
     }
 
     /// For each cause that interrupted clients, the longest of their recovery times.

@@ -5,7 +5,6 @@ use std::io::Write;
 use stormglass_core::id::Address;
 use stormglass_core::random::Seed;
 use stormglass_core::trace::Kind;
-use stormglass_explore::internal::HostNames;
 use stormglass_explore::{Case, Report, Sweep, audited, traced};
 use stormglass_plan::engine::Tracing;
 use stormglass_plan::internal::secrets;
@@ -72,7 +71,7 @@ pub fn print_events(
     out: &mut dyn Write,
 ) -> Result<(), UsageError> {
     let traced = traced(&*run.case, run.seed, tracing).map_err(|problem| run.error(&problem))?;
-    let names = HostNames::of(&traced);
+    let names = traced.host_names;
     for record in traced.trace.unwrap_or_default().records {
         let is_selected = hosts.is_empty() || record.address.is_none_or(|host| hosts.contains(&host));
         if is_selected && (tracing == Tracing::On || record.kind == Kind::Log) {

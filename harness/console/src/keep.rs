@@ -11,7 +11,6 @@ use stormglass_explore::Report;
 use stormglass_explore::internal::{Kept, Origin};
 use stormglass_explore::shrink::{Effort, EndReason, Signature};
 use stormglass_files::Source;
-use stormglass_plan::internal::BeyondPromise;
 use stormglass_story::coverage::Checked;
 use stormglass_story::failure::{Failure, failure_page};
 
@@ -163,10 +162,10 @@ impl Keeping<'_> {
         }
         let passes = || {
             let verdict = &report.verdict;
-            let is_known = !Checked::in_run(&report.figures).known_shown().is_empty();
+            let is_known = !Checked::in_run(&report).known_shown().is_empty();
             let known = if is_known {
                 "; `--set known=[]` makes its known failure count"
-            } else if report.figures.iter().any(|it| BeyondPromise::of(it).is_some()) {
+            } else if !report.beyond_promise.is_empty() {
                 "; `--set 'promises=[]'` makes its failure beyond the promise count"
             } else {
                 ""

@@ -5,7 +5,6 @@ use std::time::Duration;
 
 use stormglass_core::random::Seed;
 use stormglass_core::verdict::Verdict;
-use stormglass_explore::internal::HostNames;
 use stormglass_explore::internal::Identity;
 use stormglass_explore::report::ALERTS;
 use stormglass_explore::shrink::{Effort, EndReason, Options, Progress};
@@ -41,7 +40,7 @@ impl FailureKind {
         let check = check_to_minimize(report, &scenario.expect).filter(|&check| check != ALERTS)?;
         let mut violations = report.verdicts.iter().filter_map(Verdict::violation);
         let violation = violations.find(|violation| violation.check == check)?;
-        let identity = Identity::of(violation, &report.figures).with_needs_of(report);
+        let identity = Identity::of(violation).with_needs_of(report);
         let test = script::test_of(scenario);
         Some(FailureKind { system: scenario.system.clone(), bug: scenario.bug.clone(), test, identity })
     }
@@ -50,7 +49,7 @@ impl FailureKind {
 /// What is printed as soon as a failure is found: the verdict, the seed, and the command that replays it.
 #[must_use]
 pub fn announcement(scenario: &str, report: &Report, replay: &str) -> String {
-    let verdict = HostNames::of(report).verdict(&report.verdict);
+    let verdict = report.host_names.verdict(&report.verdict);
     let summary =
         verdict.violation().and_then(|violation| violation.summary.lines().next()).unwrap_or_default();
     format!(

@@ -14,7 +14,6 @@ use stormglass_core::sorted::SortedSet;
 use stormglass_explore::incident::Messages;
 use stormglass_explore::shrink::Effort;
 use stormglass_explore::{Case, Registry, Report};
-use stormglass_plan::internal::Diagnosis;
 use stormglass_plan::scenario::Scenario;
 use stormglass_story::failure::Failure;
 
@@ -180,8 +179,8 @@ impl PlainTest {
     pub fn explain(&self, scenario: &Scenario, case: &dyn Case, report: &Report, effort: Effort) -> String {
         // A test in Rust has no file that could list known failures.
         let report = &mut report.clone();
-        if let Some(diagnosis) = Diagnosis::of(&report.figures) {
-            Diagnosis { known: Vec::new(), ..diagnosis }.add_to(&mut report.figures);
+        if let Some(diagnosis) = &mut report.diagnosis {
+            diagnosis.known.clear();
         }
         let page = html_page::file_in(&failures_folder(), &scenario.name, report.seed);
         let (plan, repeat) = (page.with_extension("toml"), replay_line(self.caller.words(), report.seed));

@@ -4,7 +4,6 @@ use std::io::Write;
 use std::path::Path;
 
 use stormglass_core::verdict::Verdict;
-use stormglass_explore::internal::HostNames;
 use stormglass_explore::report::ALERTS;
 use stormglass_explore::shrink::Effort;
 use stormglass_explore::{Registry, Report};
@@ -86,7 +85,7 @@ impl Shown {
         };
         match report.availability.as_deref() {
             Some(Ok(measured)) => {
-                print(out, &format!("{}\n", HostNames::of(&report).text(&availability_page(measured))))?;
+                print(out, &format!("{}\n", report.host_names.text(&availability_page(measured))))?;
             }
             Some(Err(undecided)) => {
                 print(out, &format!("availability is undecided: {}\n", undecided.reason))?;

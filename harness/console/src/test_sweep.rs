@@ -71,7 +71,7 @@ impl TestSweep<'_> {
             let report = case.map_or_else(|| report.clone(), |case| with_timeline(&*case, report.clone()));
             Ok(Some(Found { scenario: scenario.clone(), report, seeds }))
         };
-        for group in beyond_promise(&tally.figures) {
+        for group in beyond_promise(&tally.totals) {
             let first = Report::without_result(group.first.seed, Violation::new(&group.first.check, ""));
             notice(&group.page(
                 &scenario.name,

@@ -2,7 +2,7 @@
 //!
 //! A check that passes may have had nothing to judge. Reports show these counts, and never show such a check as passed.
 
-use crate::figure::{Figure, Key};
+use crate::counts::Counts;
 
 /// The cases of one check in one run.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -14,15 +14,6 @@ pub struct Coverage {
     pub judged: u64,
     /// The cases that it let pass, because the system promises nothing about them.
     pub excused: u64,
-}
-
-/// Whether a figure counts judged or excused cases.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Counted {
-    /// [`Coverage::judged`].
-    Judged,
-    /// [`Coverage::excused`].
-    Excused,
 }
 
 impl Coverage {
@@ -62,12 +53,9 @@ impl Coverage {
         Coverage::new(self.of, self.judged - excused, self.excused + excused)
     }
 
-    /// Adds the counts of a check to the figures of a run: `recovers: requests judged`, and `recovers: requests excused` unless it is zero.
-    pub fn add_to(self, check: &str, figures: &mut Vec<Figure>) {
-        let figure =
-            |counted, count: u64| Figure::keyed(Key::Cases { check, of: self.of, counted }, count as f64);
-        figures.push(figure(Counted::Judged, self.judged));
-        figures.extend((self.excused > 0).then(|| figure(Counted::Excused, self.excused)));
+    /// Adds the cases of a check to the counts of a run.
+    pub fn add_to(self, check: &str, counts: &mut Counts) {
+        counts.cases.push((check.to_owned(), self));
     }
 }
 
@@ -75,26 +63,5 @@ impl Coverage {
 impl Default for Coverage {
     fn default() -> Coverage {
         Coverage::new("cases", 0, 0)
-    }
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn counts_are_read_back_from_their_figures() {
-        let mut figures = vec![Figure::count("lost writes", 1.0)];
-        Coverage::new("region losses", 5, 1).judged_at_most(3).add_to("rto", &mut figures);
-        let read: Vec<_> = figures.iter().map(|it| (it.key(), it.value)).collect();
-        let count = |counted, value| (Key::Cases { check: "rto", of: "region losses", counted }, value);
-        assert_eq!(
-            read,
-            [
-                (Key::Measurement("lost writes"), 1.0),
-                count(Counted::Judged, 3.0),
-                count(Counted::Excused, 3.0)
-            ]
-        );
     }
 }

@@ -4,10 +4,6 @@ use serde::{Deserialize, Serialize};
 
 use crate::time::Duration;
 
-pub use key::Key;
-
-mod key;
-
 /// One measurement. A run can report several with the same name.
 #[must_use]
 #[derive(Clone, Debug, PartialEq)]
@@ -26,6 +22,8 @@ pub struct Figure {
     pub predicted: Option<f64>,
     /// Details for the report of a single run, such as the fault that caused a loss.
     pub about: String,
+    /// Whether it says that a [condition](crate::reach) has held, with 1, or has not, with 0.
+    pub is_condition: bool,
 }
 
 /// The unit of a figure.
@@ -72,18 +70,16 @@ impl Figure {
     /// A number of things.
     pub fn count(name: &str, value: f64) -> Figure {
         let (name, about) = (name.to_owned(), String::new());
-        Figure { name, unit: Unit::Count, value, at_least: None, at_most: None, predicted: None, about }
-    }
-
-    /// A count that is no measurement.
-    pub fn keyed(key: Key<'_>, value: f64) -> Figure {
-        Figure { name: key.name(), ..Figure::count("", value) }
-    }
-
-    /// What it is about.
-    #[must_use]
-    pub fn key(&self) -> Key<'_> {
-        Key::of(&self.name)
+        Figure {
+            name,
+            unit: Unit::Count,
+            value,
+            at_least: None,
+            at_most: None,
+            predicted: None,
+            about,
+            is_condition: false,
+        }
     }
 
     /// Sets the smallest value that the system promises.

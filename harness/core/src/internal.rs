@@ -1,8 +1,6 @@
 //! What only the crates of Stormglass share. Nothing here is promised to other programs.
 
 pub mod control_groups;
-pub mod event;
-pub mod evidence;
 pub mod network;
 pub mod platform;
 mod check_facts;

@@ -112,7 +112,7 @@
 //! | write a system | [`system`], [`context`], [`disk`], [`clock`], [`cluster`], [`id`], [`cost`], [`settings`] |
 //! | use time and randomness | [`time`], [`random`] |
 //! | reuse common parts | [`sorted`] and [`numbered`] (maps and sets), [`op`] (operations), [`retry`] (backoff), [`journal`] and [`durable_counters`] (storage) |
-//! | check a run | [`history`], [`trace`], [`monitor`], [`verdict`], [`coverage`], [`reach`], [`tolerance`] |
+//! | check a run | [`history`], [`trace`], [`monitor`], [`verdict`], [`coverage`], [`evidence`], [`counts`], [`reach`], [`tolerance`] |
 //! | measure a run | [`figure`], [`metric`], [`milestone`] |
 //! | plant bugs | [`bug`] |
 //!
@@ -146,6 +146,8 @@ pub mod trace;
 pub mod monitor;
 pub mod verdict;
 pub mod coverage;
+pub mod evidence;
+pub mod counts;
 pub mod reach;
 pub mod real;
 pub mod tolerance;
@@ -159,7 +161,6 @@ pub mod bug;
 mod schema;
 #[doc(hidden)]
 pub mod internal;
-mod compat;
 
 /// Everything that a typical system needs: `use stormglass_core::prelude::*;`.
 pub mod prelude {

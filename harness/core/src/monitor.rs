@@ -33,6 +33,7 @@
 
 use crate::clock::LocalClock;
 use crate::cluster::Cluster;
+use crate::counts::Counts;
 use crate::coverage::Coverage;
 use crate::disk::Disk;
 use crate::excuse::Disturbance;
@@ -151,6 +152,9 @@ pub trait Monitor<S: System>: CloneMonitor<S> {
     fn figures(&self) -> Vec<Figure> {
         Vec::new()
     }
+
+    /// Adds what it has counted for other checks and claims than its own. Called once, like [`Monitor::figures`].
+    fn add_counts(&self, _counts: &mut Counts) {}
 
     /// How many cases this monitor has judged and excused so far. With `None`, reports count all events of the system.
     fn coverage(&self) -> Option<Coverage> {

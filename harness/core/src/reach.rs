@@ -29,15 +29,15 @@
 #[allow(missing_docs, reason = "its items are hidden")]
 mod programs;
 
-use crate::figure::{Figure, Key};
+use serde::{Deserialize, Serialize};
+
+use crate::counts::Counts;
+use crate::figure::Figure;
 use crate::random::{Draws, Ratio, mix};
 use crate::time::Time;
 
 #[doc(hidden)]
 pub use programs::{Indexes, Inside};
-
-/// A trace has a log record for each point that fires: this text, and the name of the point.
-pub const FIRED: &str = "buggify: ";
 
 /// The conditions and `buggify` points of one run.
 ///
@@ -64,9 +64,9 @@ struct Point {
     is_new: bool,
 }
 
-/// What a figure of [`Reach::figures`] is about.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-#[non_exhaustive]
+/// What a run can reach.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+#[serde(rename_all = "kebab-case")]
 pub enum Subject {
     /// A condition.
     Condition,
@@ -74,12 +74,6 @@ pub enum Subject {
     Point,
     /// A `buggify` point that the code visits, but that its system does not list. It never fires.
     UnlistedPoint,
-}
-
-impl Subject {
-    fn figure(self, name: &str, is_reached: bool) -> Figure {
-        Figure::keyed(Key::Reached(self, name), f64::from(u8::from(is_reached)))
-    }
 }
 
 impl Reach {
@@ -91,15 +85,26 @@ impl Reach {
         }
     }
 
-    /// A figure for each condition and point: 1 if the run has reached it, otherwise 0.
+    /// A figure for each condition: 1 if it has held, otherwise 0.
     #[must_use]
     pub fn figures(&self) -> Vec<Figure> {
-        let conditions = self.conditions.iter().map(|(name, held)| Subject::Condition.figure(name, *held));
-        let points = self.points.iter().map(|point| match point.is_listed {
-            true => Subject::Point.figure(&point.name, point.has_fired),
-            false => Subject::UnlistedPoint.figure(&point.name, false),
-        });
-        conditions.chain(points).chain(self.inside.figures()).collect()
+        let figure = |(name, held): &(Box<str>, bool)| Figure {
+            is_condition: true,
+            ..Figure::count(name, f64::from(u8::from(*held)))
+        };
+        self.conditions.iter().map(figure).collect()
+    }
+
+    /// Adds all that it has recorded to the counts of a run.
+    pub fn add_to(&self, counts: &mut Counts) {
+        counts
+            .reached
+            .extend(self.conditions.iter().map(|(name, held)| (Subject::Condition, name.to_string(), *held)));
+        counts.reached.extend(self.points.iter().map(|point| match point.is_listed {
+            true => (Subject::Point, point.name.to_string(), point.has_fired),
+            false => (Subject::UnlistedPoint, point.name.to_string(), false),
+        }));
+        counts.inside.merge(&self.inside);
     }
 
     /// Adds a point that the system lists. For engines.
@@ -175,7 +180,7 @@ mod tests {
     }
 
     #[test]
-    fn conditions_and_points_are_read_back_from_their_figures() {
+    fn conditions_and_points_are_counted() {
         let mut reach = with_points(&["on"], 100);
         reach.list_point("on");
         reach.list_point("off");
@@ -184,14 +189,19 @@ mod tests {
         }
         let fired = ["on", "off", "other"].map(|name| reach.visit(name, Time::from_nanos(10), &draws(0)));
         assert_eq!(fired, [true, false, false]);
-        let figures = reach.figures();
-        let read: Vec<_> = figures.iter().map(|it| (it.key(), it.value)).collect();
+        let mut counts = Counts::default();
+        reach.add_to(&mut counts);
+        let read: Vec<_> = counts
+            .reached
+            .iter()
+            .map(|(subject, name, is_reached)| (*subject, &name[..], *is_reached))
+            .collect();
         let expected = [
-            (Key::Reached(Subject::Condition, "a: b judged"), 0.0),
-            (Key::Reached(Subject::Condition, "once"), 1.0),
-            (Key::Reached(Subject::Point, "on"), 1.0),
-            (Key::Reached(Subject::Point, "off"), 0.0),
-            (Key::Reached(Subject::UnlistedPoint, "other"), 0.0),
+            (Subject::Condition, "a: b judged", false),
+            (Subject::Condition, "once", true),
+            (Subject::Point, "on", true),
+            (Subject::Point, "off", false),
+            (Subject::UnlistedPoint, "other", false),
         ];
         assert_eq!(read, expected);
     }

@@ -82,7 +82,7 @@ pub trait System: Clone + Send + Sync + 'static {
 
     /// The details of its messages, timers and events in a trace.
     #[doc(hidden)]
-    const DETAILS: Option<crate::internal::event::DetailsOf<Self>> = None;
+    const DETAILS: Option<crate::trace::DetailsOf<Self>> = None;
 
     /// Carries out the steps of a script. If the plan has one, the kernel calls this with its world after each event.
     #[doc(hidden)]

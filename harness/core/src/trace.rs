@@ -9,23 +9,14 @@ use std::fmt;
 use serde::{Deserialize, Serialize};
 
 use crate::id::Address;
-use crate::internal::event::{DropReason, Note};
+
 use crate::random::CausalId;
 use crate::time::Time;
 
-// The kernel adds log records that begin with these words.
-/// A node has a new role.
-#[doc(hidden)]
-pub const ROLE: &str = "role: ";
-/// A loss of power has taken a change of a file. The cause of the record is the step that made the change.
-#[doc(hidden)]
-pub const LOSS: &str = "power loss: ";
-/// A line about a thread that waits for a lock at the end of the run.
-#[doc(hidden)]
-pub const STUCK: &str = "at the end: ";
-/// The text of an event begins with this if it tells of a thread that was held back.
-#[doc(hidden)]
-pub const PREEMPTED: &str = "preempted ";
+#[allow(missing_docs, reason = "the text that each item prints describes it")]
+mod details;
+
+pub use details::{Details, DetailsOf, DropReason, HostState, LostChange, Note, SyncState, Traced, Untimed};
 
 /// The kind of an event.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
@@ -77,6 +68,9 @@ pub struct Record {
     pub cause: CausalId,
     /// The details as text.
     pub text: String,
+    /// What else is known about it. Exported traces have only the text.
+    #[serde(skip)]
+    pub details: Details,
 }
 
 /// Captures log messages while the code of a system runs.
@@ -121,11 +115,13 @@ impl Trace {
     /// received. Sender and receiver distinguish the two.
     #[must_use]
     pub fn parents(&self) -> Vec<Option<usize>> {
-        parents(&self.records.iter().collect::<Vec<_>>())
+        parents(&self.records)
     }
 }
 
-pub(crate) fn parents(records: &[&Record]) -> Vec<Option<usize>> {
+/// As [`Trace::parents`].
+#[must_use]
+pub fn parents(records: &[Record]) -> Vec<Option<usize>> {
     let mut sends: BTreeMap<u64, usize> = BTreeMap::new();
     let mut steps: BTreeMap<u64, usize> = BTreeMap::new();
     let mut parents = Vec::with_capacity(records.len());
@@ -171,12 +167,12 @@ impl Record {
             Kind::Start => "starts",
             Kind::Send => "sends",
             Kind::Deliver => "receives",
-            Kind::Drop if Note::restored(self) == Some(Note::Dropped(DropReason::Random)) => "the message is",
+            Kind::Drop if self.is_random_drop() => "the message is",
             Kind::Drop => "the message is lost:",
             Kind::Timer => "timer",
             Kind::Sync => "synced",
             Kind::Event => "emits",
-            Kind::Log if self.is_note() => {
+            Kind::Log if self.note().is_some_and(Note::is_added_to_log) => {
                 return f.write_str(&self.text.replace('\n', "\\n"));
             }
             Kind::Log => "logs",

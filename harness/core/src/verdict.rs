@@ -8,6 +8,10 @@ use serde::{Deserialize, Serialize};
 use crate::history::OperationId;
 use crate::time::Time;
 
+mod details;
+
+pub use details::{Involved, ViolationDetails};
+
 /// The result of a check. Only `Ok` is a pass.
 #[must_use = "an ignored verdict hides a bug"]
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -54,6 +58,9 @@ pub struct Violation {
     pub operations: Vec<OperationId>,
     /// Further evidence, one fact per line.
     pub evidence: Vec<String>,
+    /// Which rule is broken, and where. Failures with the same rule and place are the same failure.
+    #[serde(skip)]
+    pub details: Box<ViolationDetails>,
 }
 
 impl Violation {
@@ -66,6 +73,7 @@ impl Violation {
             at: None,
             operations: Vec::new(),
             evidence: Vec::new(),
+            details: Box::default(),
         }
     }
 }

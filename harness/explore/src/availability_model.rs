@@ -311,22 +311,11 @@ impl Case for Model {
             mix(mix(digest, nanos as u64), (nanos >> 64) as u64 ^ seen.failures)
         });
         Ok(Report {
-            seed,
-            verdicts: Some(verdict.clone()).filter(|verdict| !verdict.is_ok()).into_iter().collect(),
-            verdict,
             digest: Digest(digest),
             stats: Stats { events: failures * 2, crashes: failures, ..Stats::default() },
-            invoked: 0,
-            succeeded: 0,
-            effects: std::collections::BTreeMap::new(),
-            availability: None,
-            figures: Vec::new(),
-            common_figures: Vec::new(),
-            alerts_checked: false,
-            expected_loss: None,
+
             faults: usize::try_from(failures).expect("the number of simulated failures fits into memory"),
-            timeline: Vec::new(),
-            trace: None,
+            ..Report::of_verdict(seed, verdict)
         })
     }
 

@@ -3,15 +3,10 @@
 //! Verdicts, traces and JSON call nodes by their ids, which programs and the patterns of known failures read. Text for people gets the names
 //! last. What a program has printed stays as it is: quoted text, text after a bar, and indented lines.
 
-use stormglass_core::figure::{Figure, Key};
 use stormglass_core::id::Address;
 use stormglass_core::trace::{Kind, Record};
 use stormglass_core::verdict::Verdict;
 
-use crate::report::Report;
-
-/// The names travel among the details of violations, which sweeps do not add up. No violation has this value for its time.
-const CARRIED: f64 = -1.0;
 /// The check whose whole message is the output of a program.
 const CHECKER: &str = "checker";
 
@@ -20,20 +15,6 @@ const CHECKER: &str = "checker";
 pub struct HostNames(pub(crate) Vec<(Address, String)>);
 
 impl HostNames {
-    /// The names in the run of this report.
-    #[must_use]
-    pub fn of(report: &Report) -> HostNames {
-        let figure = report.figures.iter().find(|it| it.value < 0.0 && it.key() == Key::Violation);
-        let pairs =
-            figure.into_iter().flat_map(|it| it.about.lines()).filter_map(|line| line.split_once(' '));
-        HostNames(pairs.filter_map(|(node, name)| Some((node.parse().ok()?, name.to_owned()))).collect())
-    }
-
-    pub(crate) fn figure(&self) -> Option<Figure> {
-        let lines = Vec::from_iter(self.0.iter().map(|(node, name)| format!("{node} {name}")));
-        (!lines.is_empty()).then(|| Figure::keyed(Key::Violation, CARRIED).about(lines.join("\n")))
-    }
-
     /// The name of a host, or else its id.
     #[must_use]
     pub fn name(&self, host: Address) -> String {

@@ -6,11 +6,12 @@
 use std::fmt;
 
 use serde::{Deserialize, Serialize};
-use stormglass_core::figure::Figure;
 use stormglass_core::id::NodeId;
 use stormglass_core::verdict::Violation;
+use stormglass_core::verdict::ViolationDetails;
+use stormglass_plan::diagnosis::Needs;
 use stormglass_plan::hazard::Hazard;
-use stormglass_plan::internal::{Diagnosis, ViolationDetails, secrets};
+use stormglass_plan::internal::secrets;
 
 use crate::names::PANIC;
 use crate::report::Report;
@@ -37,41 +38,35 @@ enum Rule {
 }
 
 impl Identity {
-    /// The identity of a violation of the run with these figures.
+    /// The identity of a violation.
     #[must_use]
-    pub fn of(violation: &Violation, figures: &[Figure]) -> Identity {
-        Identity::new(violation, ViolationDetails::of(violation, figures))
+    pub fn of(violation: &Violation) -> Identity {
+        let ViolationDetails { rule, place, .. } = &*violation.details;
+        let rule = rule.as_ref().map_or_else(
+            || Rule::Message(form(&violation.summary)),
+            |it| Rule::Stated(secrets::masked(it).into()),
+        );
+        Identity { check: violation.check.clone(), rule, place: place.clone(), needs: None }
+    }
+
+    /// The identity of a panic with this text and place.
+    pub(crate) fn of_panic(text: &str, place: Option<String>) -> Identity {
+        Identity { check: PANIC.to_owned(), rule: Rule::Message(form(text)), place, needs: None }
     }
 
     /// The identity of the verdict of a run, with what it needs; `None` if it is no violation.
     #[must_use]
     pub fn of_report(report: &Report) -> Option<Identity> {
-        Some(Identity::of(report.verdict.violation()?, &report.figures).with_needs_of(report))
+        Some(Identity::of(report.verdict.violation()?).with_needs_of(report))
     }
 
     /// The same, but different from that of a failure with other needs.
     #[must_use]
     pub fn with_needs_of(self, report: &Report) -> Identity {
-        let needs = Diagnosis::of(&report.figures).map(|it| it.needs);
+        let needs = report.diagnosis.as_ref().map(|it| &it.needs);
         Identity {
-            needs: needs.filter(|it| it.hazards != [Hazard::EverydayFaults]).map(|it| it.classes()),
+            needs: needs.filter(|it| it.hazards != [Hazard::EverydayFaults]).map(Needs::classes),
             ..self
-        }
-    }
-
-    pub(crate) fn new(violation: &Violation, details: ViolationDetails) -> Identity {
-        let rule = details.rule.map_or_else(
-            || Rule::Message(form(&violation.summary)),
-            |it| Rule::Stated(secrets::masked(&it).into()),
-        );
-        // An `Engine` returns the place of a panic as its first evidence.
-        let of_engine =
-            || violation.evidence.first().filter(|it| violation.check == PANIC && it.starts_with("at "));
-        Identity {
-            check: violation.check.clone(),
-            rule,
-            place: details.place.or_else(|| of_engine().cloned()),
-            needs: None,
         }
     }
 
@@ -116,9 +111,9 @@ fn form(message: &str) -> String {
 }
 
 /// The nodes that a violation is about.
-pub(crate) fn accused(violation: &Violation, details: &ViolationDetails) -> Vec<NodeId> {
+pub(crate) fn accused(violation: &Violation) -> Vec<NodeId> {
     let in_message = || violation.summary.split([' ', ',']).filter_map(|word| word.parse().ok()).collect();
-    details.involved.as_ref().map_or_else(in_message, |involved| involved.nodes.clone())
+    violation.details.involved.as_ref().map_or_else(in_message, |involved| involved.nodes.clone())
 }
 
 /// The form of a violation: the check, and its summary without names and numbers. Different assertions can have the same form.

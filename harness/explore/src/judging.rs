@@ -15,8 +15,6 @@
 //!
 //! **A system states its fault model, and writes no excuses.** An excuse that a system writes for itself tends to be as wide as its failures. The harness derives excuses from the nodes that a system needs and
 //! the degradation that it tolerates, and counts them. Monitors ask `core/src/excuse.rs` what a fault can explain.
-//!
-//! **The counts of checks are figures.** `Report`, `Tally` and `Summary` are closed types. As named figures, the counts are added up over seeds and machines like any other number.
 
 mod bounded;
 mod endless;
@@ -33,11 +31,10 @@ use std::sync::Arc;
 
 use stormglass_availability::Measures;
 use stormglass_core::coverage::Coverage;
-use stormglass_core::figure::Key;
+
 use stormglass_core::history::Operation;
 use stormglass_core::verdict::{Undecided, Verdict, Violation};
 use stormglass_plan::engine::{Digest, Tracing};
-use stormglass_plan::internal::ViolationDetails;
 use stormglass_plan::probe::Probe;
 use stormglass_subject::history::Outline;
 use stormglass_subject::internal::{EVERY_KIND, Streams, cut_off_figure};
@@ -94,7 +91,6 @@ impl Trial {
             let measures = self.setup.measures.then(|| Err(limit.clone()));
             let mut verdicts = std::mem::take(&mut run.verdicts);
             verdicts.retain(|verdict| self.is_enabled(verdict.check()));
-            ViolationDetails::detach(&mut verdicts, &mut run.figures);
             let (expected_loss, _) = self.remove_expected_losses(&run, original, &mut verdicts);
             return JudgedRun {
                 plan: self.plan.clone(),
@@ -115,7 +111,7 @@ impl Trial {
         let mut verdicts = std::mem::take(&mut run.verdicts);
         if self.is_enabled(RECOVERS.name) {
             let judgement = recovers::judge(&*self.system, plan, &run, &outline);
-            judgement.coverage.add_to(RECOVERS.name, &mut run.figures);
+            judgement.coverage.add_to(RECOVERS.name, &mut run.counts);
             verdicts.push(judgement.verdict);
         }
         let streams = self.judge_streams(&run, &outline, &mut verdicts);
@@ -132,7 +128,7 @@ impl Trial {
             if self.setup.is_drill
                 && let Some((keys, doubt)) = missing.hidden(&lost)
             {
-                keys.add_to(AVAILABILITY.name, &mut run.figures);
+                keys.add_to(AVAILABILITY.name, &mut run.counts);
                 hidden_loss = doubt;
             }
             run.measures(plan, &outline, lost)
@@ -143,7 +139,7 @@ impl Trial {
             (Some(bounds), Some(Ok(measures))) => {
                 let requests = measures.measured().whole().invoked;
                 Coverage::new("requests", requests, measures.left_out())
-                    .add_to(AVAILABILITY.name, &mut run.figures);
+                    .add_to(AVAILABILITY.name, &mut run.counts);
                 verdicts.push(bounds.judge_run(measures));
                 let cut_off = bounds.rto.and_then(|_| cut_off_figure(plan, &run, measures));
                 run.figures.extend(cut_off.filter(|new| run.figures.iter().all(|it| it.name != new.name)));
@@ -153,7 +149,6 @@ impl Trial {
             _ => {}
         }
         verdicts.retain(|verdict| !verdict.is_ok() && self.is_enabled(verdict.check()));
-        ViolationDetails::detach(&mut verdicts, &mut run.figures);
         outside::prefer_refusal(&mut verdicts);
         let (expected_loss, excused) = self.remove_expected_losses(&run, original, &mut verdicts);
         self.count_judged_operations(&mut run, &outline, &excused);
@@ -253,12 +248,9 @@ impl Trial {
     fn count_absent_checks(&self, run: &mut FinishedRun) {
         let named = self.setup.checks.iter().flatten();
         let named = named.filter(|name| ![WITHIN_BOUNDS.name, VACUITY].contains(&name.as_str()));
-        let is_present = |name: &String| {
-            name == ALERTS
-                || run.figures.iter().any(|it| matches!(it.key(), Key::Cases { check, .. } if check == name))
-        };
+        let is_present = |name: &String| name == ALERTS || run.counts.cases_of(name).next().is_some();
         if !named.clone().any(is_present) {
-            named.for_each(|name| Coverage::new("cases", 0, 0).add_to(name, &mut run.figures));
+            named.for_each(|name| Coverage::new("cases", 0, 0).add_to(name, &mut run.counts));
         }
     }
 
@@ -274,10 +266,10 @@ impl Trial {
         let judges = self.setup.subject.judges();
         for judge in judges.iter().filter(|judge| self.is_enabled(judge)) {
             let is_excused = excused.iter().any(|verdict| verdict.check() == *judge);
-            if is_excused { until_loss } else { all }.add_to(judge, &mut run.figures);
+            if is_excused { until_loss } else { all }.add_to(judge, &mut run.counts);
         }
         for verdict in excused.iter().filter(|verdict| !judges.contains(&verdict.check())) {
-            Coverage::new(crate::report::AFTER_LOSS, 0, 1).add_to(verdict.check(), &mut run.figures);
+            Coverage::new(crate::report::AFTER_LOSS, 0, 1).add_to(verdict.check(), &mut run.counts);
         }
     }
 }

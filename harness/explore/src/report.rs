@@ -1,13 +1,25 @@
 //! The result of one seed. It is small, so that the results of a million seeds fit into memory.
 
+use stormglass_availability::Distribution;
 use stormglass_availability::Measured;
+use stormglass_core::counts::Counts;
 use stormglass_core::figure::Figure;
 use stormglass_core::random::Seed;
 use stormglass_core::time::Time;
 use stormglass_core::trace::Trace;
 use stormglass_core::verdict::{Undecided, Verdict, Violation};
+use stormglass_plan::diagnosis::{BeyondPromise, Diagnosis};
 use stormglass_plan::effect::Effects;
 use stormglass_plan::engine::{Digest, Stats};
+
+use crate::host_names::HostNames;
+
+#[allow(missing_docs, reason = "docs/reference/json.md describes the other fields")]
+mod search_counts;
+mod remarks;
+
+pub(crate) use remarks::Remarks;
+pub use search_counts::{Level, SearchCounts};
 
 /// The check of alerting rules, which `stormglass-alerts` adds to a case.
 pub const ALERTS: &str = "alerts";
@@ -41,10 +53,22 @@ pub struct Report {
     pub effects: Effects,
     /// The availability, or why it could not be measured. Only for a case that [measures](crate::Case::measuring) it.
     pub availability: Option<Box<Result<Measured, Undecided>>>,
-    /// What the system and its monitors measured, what the bounds of the scenario judged, and the [counts](stormglass_core::coverage) of each check.
+    /// What the system and its monitors measured, and what the bounds of the scenario judged.
     pub figures: Vec<Figure>,
+    /// The cases of each check, the evidence for each claim, and what the run has reached.
+    pub counts: Counts,
+    /// How much of the systematic search has come with the seed.
+    pub search: SearchCounts,
+    /// What its failure needs, once gentler runs have shown that.
+    pub diagnosis: Option<Diagnosis>,
+    /// The failures of the seed and of its tries that need more than the scenario promises, by their kinds.
+    pub beyond_promise: Vec<(String, BeyondPromise)>,
+    /// The names that the user has given to hosts.
+    pub host_names: HostNames,
     /// Availability, errors, latencies, recovery times, losses and machines. Only for a case that [measures](crate::Case::measuring) them.
     pub common_figures: Vec<Figure>,
+    /// The samples of the durations among those figures, by their names.
+    pub distributions: Vec<(&'static str, Distribution)>,
     /// Whether alerting rules were tested with this run.
     pub alerts_checked: bool,
     /// The loss that was expected, and why: faults exceeded the budget.
@@ -60,10 +84,14 @@ pub struct Report {
 impl Report {
     /// The report of a run that ended without a result, such as one that panicked.
     pub fn without_result(seed: Seed, violation: Violation) -> Report {
-        let verdict = Verdict::from(violation);
+        Report::of_verdict(seed, violation.into())
+    }
+
+    /// A report that has only a verdict.
+    pub fn of_verdict(seed: Seed, verdict: Verdict) -> Report {
         Report {
             seed,
-            verdicts: vec![verdict.clone()],
+            verdicts: Vec::from_iter((!verdict.is_ok()).then(|| verdict.clone())),
             verdict,
             digest: Digest(0),
             stats: Stats::default(),
@@ -72,7 +100,13 @@ impl Report {
             effects: Effects::new(),
             availability: None,
             figures: Vec::new(),
+            counts: Counts::default(),
+            search: SearchCounts::default(),
+            diagnosis: None,
+            beyond_promise: Vec::new(),
+            host_names: HostNames::default(),
             common_figures: Vec::new(),
+            distributions: Vec::new(),
             alerts_checked: false,
             expected_loss: None,
             faults: 0,

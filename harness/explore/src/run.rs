@@ -15,16 +15,15 @@ pub mod watchdog;
 use std::borrow::Cow;
 use std::sync::Arc;
 
-use stormglass_core::internal::event::Event;
 use stormglass_core::time::Time;
-use stormglass_core::trace::{Logs, Trace};
+use stormglass_core::trace::{Logs, Record, Trace};
 use stormglass_core::verdict::Verdict;
 #[cfg(feature = "command")]
 use stormglass_logging::Listener;
 use stormglass_plan::engine::Tracing;
 use stormglass_plan::plan::OpenPlan;
 use stormglass_plan::probe::Probe;
-use stormglass_subject::internal::take_events;
+
 use stormglass_subject::{FinishedRun, Simulation};
 
 use crate::prepare::{Trial, survey};
@@ -35,7 +34,7 @@ const TOLD: usize = 2;
 
 /// What only a run with a trace has.
 pub(crate) struct Traced {
-    pub(crate) events: Vec<Event>,
+    pub(crate) events: Vec<Record>,
     /// As [`AnySystem::story`](stormglass_subject::AnySystem::story).
     pub(crate) story: Vec<(Time, String)>,
 }
@@ -48,13 +47,11 @@ pub(crate) fn run(
 ) -> (FinishedRun, Traced, Option<Arc<OpenPlan>>) {
     let Trial { setup, system, plan, .. } = trial;
     let watch = || watchdog::watch(trial);
-    let (mut events, mut scripted, mut story) = (Vec::new(), None, Vec::new());
-    let run = match &setup.engine {
+    let (mut scripted, mut story) = (None, Vec::new());
+    let mut run = match &setup.engine {
         Some(engine) => {
             let _watched = watch();
-            let mut run = system.run_probed_on(engine.name, plan, tracing, probe);
-            events = take_events(&mut run);
-            run
+            system.run_probed_on(engine.name, plan, tracing, probe)
         }
         None => with_logs(trial, tracing, |logs| {
             fresh_thread::finish(&**system, || {
@@ -85,10 +82,11 @@ pub(crate) fn run(
                         .find_map(|it| it.at);
                     story = setup.subject.story(&mut *simulation, until.unwrap_or(Time::MAX));
                 }
-                simulation.finish_into(&mut events)
+                simulation.finish()
             })
         }),
     };
+    let events = run.trace.as_mut().map(|trace| std::mem::take(&mut trace.records)).unwrap_or_default();
     (run, Traced { events, story }, scripted)
 }
 

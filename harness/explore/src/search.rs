@@ -8,22 +8,17 @@
 //! Each seed of a sweep brings the next few tries, and reports the first of them that fails instead of its storm. Which tries those are depends only
 //! on the seed, so no result depends on the jobs, or on how a fleet divides the seeds. `docs/decisions/search.md` has the reasons.
 
-#[allow(missing_docs, reason = "its items are internal")]
-pub(crate) mod counts;
 mod levels;
 
 use std::ops::Range;
 
-use stormglass_core::coverage::Counted;
-use stormglass_core::figure::{Figure, Key};
 use stormglass_core::random::Seed;
-use stormglass_plan::internal::script::HAS_BLOCK;
 use stormglass_plan::problem::Problem;
 
 use crate::prepare::search::{Address, Round, is_try};
 use crate::prepare::{Prepared, Trial};
-use crate::report::{KNOWN, Report, WARNED};
-use counts::SearchCounts;
+use crate::report::Report;
+use crate::report::{Remarks, SearchCounts};
 
 /// Each round of the search has a calm run of its own, and lasts for this many seeds: for systems in Rust, and for costly ones.
 const ROUND: [u64; 2] = [512, 64];
@@ -52,8 +47,7 @@ impl Prepared {
         }
         // Only its run shows whether a script has a block.
         let scripted = (search.has_script && offset == 0).then(|| audited(seed)).transpose()?;
-        let has_block =
-            |report: &Report| report.verdict.is_ok() && report.figures.iter().any(|it| it.key() == HAS_BLOCK);
+        let has_block = |report: &Report| report.verdict.is_ok() && report.counts.has_block;
         let (has_one_node, turn) = if search.tries_one_node { turn_of(offset) } else { (false, offset) };
         let positions = if scripted.as_ref().is_some_and(has_block) {
             0..u64::MAX
@@ -61,7 +55,7 @@ impl Prepared {
             turn * count..(turn + 1) * count
         };
         let base = Address::base_of(seed.0 - offset, has_one_node);
-        let (failure, figures) = self.run_tries(base, positions, audited)?;
+        let (failure, remarks, counts) = self.run_tries(base, positions, audited)?;
         let mut report = match failure {
             Some(failure) if failure.verdict.violation().is_some() && !is_calm(failure.seed) => failure,
             other => {
@@ -73,43 +67,39 @@ impl Prepared {
                 other.filter(is_worse).unwrap_or(storm)
             }
         };
-        for figure in figures {
-            if report.figures.iter().all(|own| own.name != figure.name) {
-                report.figures.push(figure);
-            }
-        }
-        Ok(report)
+        remarks.add_to(&mut report);
+        Ok(Report { search: counts, ..report })
     }
 
-    /// The first violation of the tries at these positions of a round, or else the first undecided one; and the figures that the seed reports for them.
+    /// The first violation of the tries at these positions of a round, or else the first undecided one; and what the seed reports about them.
     fn run_tries(
         &self,
         base: u64,
         positions: Range<u64>,
         audited: &dyn Fn(Seed) -> Result<Report, Problem>,
-    ) -> Result<(Option<Report>, Vec<Figure>), Problem> {
-        let (mut counts, mut figures, mut failure) = (SearchCounts::default(), Vec::new(), None::<Report>);
+    ) -> Result<(Option<Report>, Remarks, SearchCounts), Problem> {
+        let (mut counts, mut remarks, mut failure) =
+            (SearchCounts::default(), Remarks::default(), None::<Report>);
         let run = |round: &Round| {
             for position in positions.clone() {
                 let Some(address) = round.at(self, position, &mut counts) else { break };
                 let Some(passed) = round.passed(self, address) else {
                     let report = audited(address.seed())?;
                     let is_violated = report.verdict.violation().is_some();
-                    figures.extend(report.figures.iter().filter(|it| is_remarkable(it)).cloned());
+                    remarks.add(Remarks::of(&report));
                     if !report.verdict.is_ok() && (is_violated || failure.is_none()) {
                         failure = Some(report);
                     }
                     if is_violated { break } else { continue }
                 };
-                figures.extend(passed);
+                remarks.add(passed);
             }
             Ok(())
         };
         if !positions.is_empty() && self.in_round(base, run).transpose()?.is_none() {
             counts.rounds += u64::from(positions.start == 0);
         }
-        figures.extend(counts.figures());
-        Ok((failure, figures))
+        Ok((failure, remarks, counts))
     }
 
     /// `None` if the scenario has no plan for its calm run. The storm of that seed reports why.
@@ -123,15 +113,6 @@ impl Prepared {
 const fn turn_of(offset: u64) -> (bool, u64) {
     let alone = (offset + 2) / 4;
     if offset % 4 == 1 { (true, alone) } else { (false, offset - alone) }
-}
-
-/// Whether a sweep must mention it although the try has passed.
-fn is_remarkable(figure: &Figure) -> bool {
-    match figure.key() {
-        Key::BeyondPromise(_) => true,
-        Key::Cases { of: KNOWN | WARNED, counted: Counted::Excused, .. } => figure.value > 0.0,
-        _ => false,
-    }
 }
 
 fn is_calm(seed: Seed) -> bool {

@@ -14,7 +14,6 @@ use std::thread;
 use stormglass_core::random::Seed;
 use stormglass_core::sorted::SortedMap;
 use stormglass_plan::engine::Tracing;
-use stormglass_plan::internal::Diagnosis;
 use stormglass_plan::plan::Plan;
 use stormglass_plan::problem::Problem;
 use stormglass_subject::Simulation;
@@ -165,9 +164,8 @@ pub fn with_timeline(case: &dyn Case, mut report: Report) -> Report {
     }
     let tracing = repeat::tracing(report.stats.events, report.verdict.violation().and_then(|it| it.at));
     match run_catching_panics(&SeedOf(case, report.seed), tracing) {
-        Ok(mut again) if again.digest == report.digest => {
-            Diagnosis::of(&report.figures).iter().for_each(|it| it.add_to(&mut again.figures));
-            Report { trace: None, ..again }
+        Ok(again) if again.digest == report.digest => {
+            Report { trace: None, diagnosis: report.diagnosis, ..again }
         }
         _ => report,
     }

@@ -216,7 +216,7 @@ impl Folder {
     /// If it cannot be read.
     pub fn result(&self, sweep: usize, seeds: &Range<u64>) -> Result<RangeResult, FleetError> {
         let file = self.file(sweep, seeds, ".json");
-        let result = read(&file).and_then(|result: RangeResult| {
+        let result = read_result(&file).and_then(|result| {
             match result.outcome.summary.kinds.iter().any(|kind| kind.seeds == 0 || kind.first.is_empty()) {
                 true => Err(io::Error::other("a kind of failure has no seed")),
                 false => Ok(result),
@@ -321,6 +321,14 @@ fn without_secrets(result: &RangeResult) -> io::Result<RangeResult> {
 
 fn read<T: DeserializeOwned>(file: &Path) -> io::Result<T> {
     Ok(serde_json::from_slice(&fs::read(file)?)?)
+}
+
+fn read_result(file: &Path) -> io::Result<RangeResult> {
+    let mut result: RangeResult = read(file)?;
+    if result.outcome.summary.needs_migration() {
+        result.outcome.summary.migrate(&read::<serde_json::Value>(file)?["outcome"]["summary"]);
+    }
+    Ok(result)
 }
 
 /// Writes a file that must not exist yet, completely or not at all; creates missing folders.

@@ -3,11 +3,11 @@
 use std::cmp::Reverse;
 
 use stormglass_core::disk::{Disk, Loss, Paths, SyncId, WriteMark};
-use stormglass_core::internal::event::{LostChange, SyncState};
 use stormglass_core::internal::losses_by_path;
 use stormglass_core::numbered::sort_by_key;
 use stormglass_core::random::CausalId;
 use stormglass_core::time::Time;
+use stormglass_core::trace::{LostChange, SyncState};
 
 /// A trace names this many losses of one crash. A story chooses among them.
 const LOSSES: usize = 256;

@@ -2,9 +2,9 @@
 
 use std::sync::Arc;
 
+use stormglass_core::counts::Counts;
 use stormglass_core::coverage::Coverage;
 use stormglass_core::excuse::Disturbance;
-use stormglass_core::figure::Figure;
 use stormglass_core::id::NodeId;
 use stormglass_core::internal::WARNED;
 use stormglass_core::random::CausalId;
@@ -103,15 +103,15 @@ impl InjectedFaults {
         self.injected.iter().rev().try_fold(Time::ZERO, |last, injected| Some(last.max(injected.until?)))
     }
 
-    pub(crate) fn add_figures(&self, figures: &mut Vec<Figure>) {
-        self.script.iter().for_each(|script| script.count_effects(&self.injected, figures));
+    pub(crate) fn add_counts(&self, counts: &mut Counts) {
+        self.script.iter().for_each(|script| script.count_effects(&self.injected, counts));
         for (request, span) in &self.outwaited {
             let warning = format!(
                 "the caller of `{request}` still waited after {} without an answer, so no try reached its timeout; if it has one, add it to \
                  `nemesis.timers`",
                 span.rounded()
             );
-            Coverage::new(WARNED, 0, 1).add_to(&warning, figures);
+            Coverage::new(WARNED, 0, 1).add_to(&warning, counts);
         }
     }
 

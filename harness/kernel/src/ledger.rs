@@ -72,6 +72,7 @@ impl<S: System> Ledger<S> {
             injected_faults: Vec::new(),
             beyond_budget: None,
             figures: Vec::new(),
+            counts: Default::default(),
             downs: self.books.0.downs,
             leadership: self.books.0.leadership,
             recovery: None,

@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use stormglass_core::internal::event::Event;
+use stormglass_core::counts::Counts;
 use stormglass_core::system::System;
 use stormglass_core::time::{Duration, Time};
 use stormglass_core::verdict::Verdict;
@@ -134,13 +134,14 @@ impl<S: System> MonitoredRun<S> {
 
     fn into_run(self, has_ended: bool) -> Run<S::Op, S::Ret> {
         let is_at_limit = self.monitors.is_at_limit();
-        let (mut verdicts, mut figures, retractions) = self.monitors.finish(self.world.plan(), has_ended);
+        let mut counts = Counts::default();
+        let (mut verdicts, mut figures, retractions) =
+            self.monitors.finish(self.world.plan(), has_ended, &mut counts);
         if let Some(operator) = self.world.operator().filter(|_| has_ended && !self.stopped) {
             verdicts.extend(operator.verdict());
-            figures.extend(operator.figures());
+            figures.extend(operator.figures(&mut counts));
         }
-        let mut run = self.world.into_run(verdicts, self.recovery);
-        run.figures.splice(..0, figures);
+        let mut run = Run { figures, ..self.world.into_run(verdicts, counts, self.recovery) };
         retractions.iter().for_each(|retractions| run.history.retract(retractions));
         if is_at_limit {
             run.digest = Digest::NONE;
@@ -153,16 +154,6 @@ impl<S: System> MonitoredRun<S> {
     pub fn finish(mut self) -> Run<S::Op, S::Ret> {
         self.run_until(Time::MAX);
         self.end()
-    }
-
-    /// As [`MonitoredRun::finish`], but moves the records of the trace to `events`, with their details.
-    #[doc(hidden)]
-    #[must_use]
-    pub fn finish_into(mut self, events: &mut Vec<Event>) -> Run<S::Op, S::Ret> {
-        self.run_until(Time::MAX);
-        self.check_end();
-        *events = self.world.take_events();
-        self.into_run(true)
     }
 
     /// Ends a run without remaining events, or one that has reached a limit.

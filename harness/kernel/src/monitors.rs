@@ -1,9 +1,11 @@
 //! The monitors of a run, and what they have found.
 
+use stormglass_core::counts::Counts;
 use stormglass_core::coverage::Coverage;
 use stormglass_core::figure::Figure;
 use stormglass_core::history::Retractions;
 use stormglass_core::monitor::Monitor;
+use stormglass_core::reach::Subject;
 use stormglass_core::system::System;
 use stormglass_core::verdict::Verdict;
 use stormglass_plan::plan::OpenPlan;
@@ -187,19 +189,28 @@ impl<S: System> Monitors<S> {
         mut self,
         plan: &OpenPlan,
         has_ended: bool,
+        counts: &mut Counts,
     ) -> (Vec<Verdict>, Vec<Figure>, Vec<Retractions>) {
         let (mut figures, mut retractions) = (Vec::new(), Vec::new());
         for monitor in self.stopped.iter().chain(self.running.iter().filter(|_| has_ended)) {
             figures.append(&mut monitor.figures());
+            monitor.add_counts(counts);
         }
+        take_conditions(&mut figures, counts);
         for monitor in self.running.iter() {
             retractions.extend(monitor.retractions());
         }
-        self.findings.add_figures(self.coverage(), plan, &mut figures);
+        self.findings.add_counts(self.coverage(), plan, counts);
         self.stopped.end();
         self.running.end();
         (self.findings.0.verdicts, figures, retractions)
     }
+}
+
+/// A monitor returns its conditions among its figures.
+fn take_conditions(figures: &mut Vec<Figure>, counts: &mut Counts) {
+    let conditions = figures.extract_if(.., |figure| figure.is_condition);
+    counts.reached.extend(conditions.map(|it| (Subject::Condition, it.name, it.value > 0.0)));
 }
 
 fn set_readers(
@@ -247,11 +258,11 @@ impl Findings {
         }
     }
 
-    fn add_figures(&self, checks: Vec<(&'static str, Coverage)>, plan: &OpenPlan, figures: &mut Vec<Figure>) {
+    fn add_counts(&self, checks: Vec<(&'static str, Coverage)>, plan: &OpenPlan, counts: &mut Counts) {
         for (name, coverage) in checks.into_iter().filter(|(name, _)| plan.counts(name)) {
             let limit = self.within_budget.iter().flatten().find(|(known, _)| *known == name);
             let limit = limit.filter(|_| self.verdicts.iter().any(|verdict| verdict.check() == name));
-            coverage.judged_at_most(limit.map_or(u64::MAX, |&(_, judged)| judged)).add_to(name, figures);
+            coverage.judged_at_most(limit.map_or(u64::MAX, |&(_, judged)| judged)).add_to(name, counts);
         }
     }
 }

@@ -1,10 +1,11 @@
 //! What the operator of a run remembers: how far each change has come, and which version each node has.
 
+use stormglass_core::counts::Counts;
 use stormglass_core::coverage::Coverage;
+use stormglass_core::evidence::Topic;
 use stormglass_core::excuse::Disturbance;
 use stormglass_core::figure::Figure;
 use stormglass_core::id::NodeId;
-use stormglass_core::internal::evidence::{Finding, Topic};
 use stormglass_core::metric::Metric;
 use stormglass_core::monitor::KnownFault;
 use stormglass_core::sorted::SortedMap;
@@ -120,8 +121,8 @@ impl Operator {
         })
     }
 
-    /// How long each change took, and how many were rolled back.
-    pub(crate) fn figures(&self) -> Vec<Figure> {
+    /// How long each change took, and how many were rolled back. Also counts the changes.
+    pub(crate) fn figures(&self, counts: &mut Counts) -> Vec<Figure> {
         let (mut figures, mut rollbacks) = (Vec::new(), Vec::new());
         for (index, Job { change, state, .. }) in self.jobs.iter().enumerate() {
             let is_drawn = change.restart.is_some() && self.is_drawn;
@@ -133,11 +134,10 @@ impl Operator {
                         .about(format!("to {change}")),
                 );
                 let name = format!("change[{index}]");
-                let mut claim = Topic::Fault.claim(&name, &mut figures);
-                claim.judged(1, "runs");
+                Topic::Fault.claim(&name, counts).judged(1, "runs");
                 let turns = self.restarts.iter().map(|it| it.at).filter(|at| change.at < *at && at < end);
                 for at in turns.chain([change.at]).chain((*end > change.at).then_some(*end)) {
-                    claim.add(Finding::Moment, at.as_nanos(), "");
+                    counts.steps.push((name.clone(), at));
                 }
             }
             if let State::RolledBack(at, why) = state {
@@ -147,7 +147,7 @@ impl Operator {
         if self.jobs.iter().any(|job| job.change.rollback.is_some()) {
             figures.push(Figure::count("rollbacks", rollbacks.len() as f64).about(rollbacks.join("; ")));
         }
-        Coverage::new("changes", self.jobs.len() as u64, 0).add_to(CHECK, &mut figures);
+        Coverage::new("changes", self.jobs.len() as u64, 0).add_to(CHECK, counts);
         figures
     }
 }

@@ -1,7 +1,7 @@
 //! Counts the changes of roles that faults may have caused. A storm without any has tested no failover.
 
+use stormglass_core::counts::Counts;
 use stormglass_core::coverage::Coverage;
-use stormglass_core::figure::Figure;
 use stormglass_core::system::Role;
 use stormglass_core::time::Time;
 use stormglass_plan::engine::InjectedFault;
@@ -21,7 +21,7 @@ impl RoleChanges {
     }
 
     /// Adds the number of new roles since the first fault, if there was a fault, and the system declares a role that no node starts with.
-    pub(crate) fn count(&self, declared: &[Role], faults: &[InjectedFault], figures: &mut Vec<Figure>) {
+    pub(crate) fn count(&self, declared: &[Role], faults: &[InjectedFault], counts: &mut Counts) {
         let Some(first) = faults.first() else { return };
         let is_later = |index: &usize| self.0[..*index].iter().any(|earlier| earlier.0 == self.0[*index].0);
         let (later, initial): (Vec<usize>, Vec<usize>) = (0..self.0.len()).partition(is_later);
@@ -31,7 +31,7 @@ impl RoleChanges {
         };
         if !later.is_empty() || !declared.iter().all(is_fixed) {
             let changes = later.iter().filter(|&&index| self.0[index].2 >= first.at).count();
-            Coverage::new(Coverage::ROLE_CHANGES, changes as u64, 0).add_to(Coverage::NEMESIS, figures);
+            Coverage::new(Coverage::ROLE_CHANGES, changes as u64, 0).add_to(Coverage::NEMESIS, counts);
         }
     }
 }

@@ -2,14 +2,14 @@
 
 use std::sync::Arc;
 
+use stormglass_core::counts::Counts;
 use stormglass_core::coverage::Coverage;
-use stormglass_core::figure::Figure;
 use stormglass_core::internal::WARNED;
 use stormglass_core::random::CausalId;
 use stormglass_core::sorted::SortedMap;
 use stormglass_core::time::{Duration, Time};
 use stormglass_plan::engine::InjectedFault;
-use stormglass_plan::internal::script::HAS_BLOCK;
+
 use stormglass_plan::plan::OpenPlan;
 
 /// A script passes this crash point where it takes a step, so that the step happens in order with its messages.
@@ -80,16 +80,16 @@ impl ScriptState {
     }
 
     /// Makes a sweep warn about each fault and storm that has an effect in none of its runs.
-    pub(crate) fn count_effects(&self, injected: &[InjectedFault], figures: &mut Vec<Figure>) {
+    pub(crate) fn count_effects(&self, injected: &[InjectedFault], counts: &mut Counts) {
         let mut felt = SortedMap::<&str, bool>::new();
-        figures.extend((self.blocks > 0).then(|| Figure::keyed(HAS_BLOCK, 1.0)));
+        counts.has_block = self.blocks > 0;
         for Begun { name, faults, .. } in self.begun.iter().filter(|it| it.block.is_none()) {
             *felt.entry(name).or_default() |=
                 injected.iter().any(|it| !it.effect.is_none() && faults.contains(&it.fault));
         }
         for (name, is_felt) in felt {
             Coverage::new(WARNED, is_felt.into(), (!is_felt).into())
-                .add_to(&format!("{name} had no effect in any run"), figures);
+                .add_to(&format!("{name} had no effect in any run"), counts);
         }
     }
 }

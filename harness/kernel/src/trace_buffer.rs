@@ -4,7 +4,6 @@ use std::any::Any;
 use std::sync::Arc;
 
 use stormglass_core::id::Address;
-use stormglass_core::internal::event::Event;
 use stormglass_core::random::CausalId;
 use stormglass_core::sorted::SortedMap;
 use stormglass_core::system::Role;
@@ -20,7 +19,7 @@ pub type Tap = Arc<dyn Fn(&Record, &dyn Any) + Send + Sync>;
 
 #[derive(Clone)]
 pub(crate) struct TraceBuffer {
-    events: Vec<Event>,
+    events: Vec<Record>,
     /// Not [`Tracing::Off`].
     tracing: Tracing,
     /// The source of log lines.
@@ -49,12 +48,12 @@ impl TraceBuffer {
     }
 
     /// Removes and returns all events.
-    pub(crate) fn take_events(&mut self) -> Vec<Event> {
+    pub(crate) fn take_records(&mut self) -> Vec<Record> {
         self.take_logs();
         std::mem::take(&mut self.events)
     }
 
-    pub(crate) fn push(&mut self, record: Event) {
+    pub(crate) fn push(&mut self, record: Record) {
         self.take_logs();
         if begins_step(record.kind)
             && let Some(address) = record.address
@@ -75,7 +74,7 @@ impl TraceBuffer {
     }
 
     /// Adds a record about the end of the run, which every kind of trace has.
-    pub(crate) fn push_last(&mut self, record: Event) {
+    pub(crate) fn push_last(&mut self, record: Record) {
         self.take_logs();
         self.events.push(record);
     }
@@ -115,8 +114,17 @@ impl TraceBuffer {
             Some((at, address, id)) => (at, Some(address), id),
             None => (Time::ZERO, None, CausalId::from_u64(0)),
         };
-        let record = |text| Record { at, address, peer: None, kind: Kind::Log, id, cause: id, text };
-        self.events.extend(logs.take().into_iter().map(record).map(Event::plain));
+        let record = |text| Record {
+            at,
+            address,
+            peer: None,
+            kind: Kind::Log,
+            id,
+            cause: id,
+            text,
+            details: Default::default(),
+        };
+        self.events.extend(logs.take().into_iter().map(record));
     }
 }
 

@@ -14,9 +14,10 @@ use std::hint::black_box;
 use std::sync::Arc;
 
 use stormglass_core::context::Effect;
+use stormglass_core::counts::Counts;
 use stormglass_core::history::History;
 use stormglass_core::id::{Address, ClientId, NodeId};
-use stormglass_core::internal::event::into_trace;
+
 use stormglass_core::milestone::Milestone;
 use stormglass_core::random::CausalId;
 use stormglass_core::system::{HostEvent, System};
@@ -278,7 +279,8 @@ impl<S: System> World<S> {
 
     /// Removes and returns the records of the trace so far. If a step has panicked, they end with its effects up to the panic.
     pub fn take_records(&mut self) -> Vec<Record> {
-        into_trace(self.take_events()).records
+        self.record_unfinished_step();
+        self.trace.as_deref_mut().map(TraceBuffer::take_records).unwrap_or_default()
     }
 
     /// The virtual time.
@@ -343,19 +345,21 @@ impl<S: System> World<S> {
     pub(crate) fn into_run(
         mut self,
         verdicts: Vec<Verdict>,
+        mut counts: Counts,
         recovery: Option<Recovery>,
     ) -> Run<S::Op, S::Ret> {
-        let mut figures = self.hosts.reach().figures();
-        self.faults.add_figures(&mut figures);
+        self.hosts.reach().add_to(&mut counts);
+        self.faults.add_counts(&mut counts);
         let (injected_faults, beyond_budget) = self.faults.0.into_all();
-        let trace = self.trace.map(|mut trace| into_trace(trace.take_events()));
+        let trace =
+            self.trace.map(|mut trace| stormglass_core::trace::Trace { records: trace.take_records() });
         // A failover needs at least two nodes.
         if self.hosts.nodes().len() > 1 {
-            self.ledger.role_changes.count(&self.system.configured_roles(), &injected_faults, &mut figures);
+            self.ledger.role_changes.count(&self.system.configured_roles(), &injected_faults, &mut counts);
         }
         let run = self.ledger.into_run(self.schedule.now());
         self.hosts.end(self.schedule.now());
-        Run { figures, verdicts, injected_faults, beyond_budget, recovery, trace, ..run }
+        Run { counts, verdicts, injected_faults, beyond_budget, recovery, trace, ..run }
     }
 
     /// Whether faults have destroyed more copies than the system survives.

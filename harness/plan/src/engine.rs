@@ -3,6 +3,7 @@
 use std::sync::Arc;
 
 use stormglass_availability::{Down, Leadership};
+use stormglass_core::counts::Counts;
 use stormglass_core::figure::Figure;
 use stormglass_core::history::History;
 use stormglass_core::id::NodeId;
@@ -137,6 +138,8 @@ pub struct Run<O, R> {
     pub verdicts: Vec<Verdict>,
     /// What the monitors measured.
     pub figures: Vec<Figure>,
+    /// What the monitors and the engine counted.
+    pub counts: Counts,
     /// Identifies the run. Equal runs have equal digests on every platform.
     pub digest: Digest,
     /// Counters.

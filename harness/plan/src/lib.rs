@@ -27,6 +27,7 @@ pub mod alerts;
 pub mod fault;
 pub mod kind;
 pub mod hazard;
+pub mod diagnosis;
 pub mod latency;
 pub mod topology;
 pub mod plan;
@@ -51,7 +52,6 @@ mod impact;
 mod random;
 #[doc(hidden)]
 pub mod internal;
-mod compat;
 
 pub use draw::{plan, plan_for};
 #[doc(hidden)]

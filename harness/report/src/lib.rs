@@ -19,7 +19,7 @@ pub mod table;
 pub mod traces;
 
 use stormglass_story::distributions;
-pub use stormglass_story::{availability, blame, coverage, failure, figures, page, reach, result};
+pub use stormglass_story::{availability, blame, coverage, failure, figures, page, reach, result, totals};
 
 pub use availability::availability_page;
 pub use blame::blame_page;

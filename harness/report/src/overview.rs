@@ -3,7 +3,7 @@
 use askama::Template;
 use stormglass_core::random::Seed;
 use stormglass_core::verdict::Verdict;
-use stormglass_plan::internal::BeyondPromise;
+use stormglass_plan::diagnosis::BeyondPromise;
 use stormglass_plan::scenario::Scenario;
 use stormglass_story::internal::{BeyondGroup, Claims, Status, beyond_promise};
 
@@ -147,8 +147,8 @@ impl Sweep {
 
     /// Adds failures beyond the promise, with the command that replays the first.
     #[doc(hidden)]
-    pub fn add_beyond(&mut self, group: &BeyondGroup<'_>, replay: String) {
-        let BeyondPromise { seed, check, message, needs } = group.first;
+    pub fn add_beyond(&mut self, group: &&BeyondGroup, replay: String) {
+        let BeyondPromise { seed, check, message, needs } = &group.first;
         let verdict = format!(
             "BEYOND the promise, in {} of the seeds: {check}: {message}; needs {}",
             group.seeds, needs.text
@@ -166,7 +166,7 @@ impl Sweep {
 pub(crate) fn is_complete(scenario: &Scenario, tally: &Tally) -> bool {
     // A search ends when it finds its bug, perhaps before the other checks have had a case.
     (tally.settled() || !tally.claims(scenario).lacks_evidence())
-        && beyond_promise(&tally.figures).is_empty()
+        && beyond_promise(&tally.totals).is_empty()
         && (scenario.alerts.is_none() || tally.alerts_checked > 0)
 }
 

@@ -3,11 +3,13 @@
 //! `run --format json` prints it, and machines that share a sweep exchange it. It contains only sums, smallest seeds and sorted lists,
 //! so summaries of different seeds can be merged in any order.
 
+mod migrate;
+
 use std::collections::BTreeMap;
 use std::time::Duration;
 
 use serde::{Deserialize, Serialize};
-use stormglass_core::figure::Key;
+
 use stormglass_core::numbered::sort_by;
 use stormglass_core::random::Seed;
 use stormglass_core::verdict::Violation;
@@ -21,6 +23,7 @@ use stormglass_plan::kind::Kind;
 
 use crate::figures::Figures;
 use crate::result::Tally;
+use crate::totals::Totals;
 
 /// The combined results of one scenario over many seeds.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
@@ -51,6 +54,9 @@ pub struct Summary {
     /// The figures of all runs.
     #[serde(default, skip_serializing_if = "Figures::is_empty")]
     pub figures: Figures,
+    /// What they have counted beside their measurements.
+    #[serde(default, skip_serializing_if = "Totals::is_empty")]
+    pub totals: Totals,
     /// The violations by kind, ordered by signature.
     pub kinds: Vec<FailureKind>,
     /// The first violation of a check that the scenario expects.
@@ -107,6 +113,7 @@ impl Summary {
             virtual_time: tally.virtual_time,
             effects: tally.effects.clone(),
             figures: tally.figures.clone(),
+            totals: tally.totals.clone(),
             kinds,
             found: tally.found.as_ref().map(found),
             first_unknown: tally.first_unknown.as_ref().map(|report| report.seed),
@@ -141,6 +148,7 @@ impl Summary {
             *all += effect;
         }
         self.figures.merge(&other.figures);
+        self.totals.merge(other.totals);
         for kind in other.kinds {
             match self.kinds.binary_search_by(|own| own.signature.cmp(&kind.signature)) {
                 Ok(place) => self.kinds[place].merge(&kind),
@@ -172,6 +180,7 @@ impl Summary {
             faults: self.faults,
             effects: self.effects,
             figures: self.figures,
+            totals: self.totals,
             common_figures: Figures::default(),
             alerts_checked: 0,
             availability: None,
@@ -205,7 +214,7 @@ impl FailureKind {
                 |report: &Report| Identity::of_report(report).is_some_and(|it| it.stored() == signature);
             // A sweep that expects its violations, or one of an older release, has stored no needs.
             if !is_stored(&report) {
-                report.figures.retain(|figure| figure.key() != Key::Diagnosis);
+                report.diagnosis = None;
             }
             match report.verdict.violation() {
                 Some(violation) if is_stored(&report) => {

@@ -79,9 +79,9 @@ impl ScenarioResult<'_> {
     }
 
     /// The failures beyond the promise, each with its text and its command if the caller has supplied them among the failures.
-    fn beyond(&self) -> Vec<(BeyondGroup<'_>, Option<&ReportedFailure<'_>>)> {
+    fn beyond(&self) -> Vec<(&BeyondGroup, Option<&ReportedFailure<'_>>)> {
         let page = |seed| self.failures.iter().find(|it| it.verdict.is_ok() && it.seed == seed);
-        let groups = beyond_promise(&self.tally.figures).into_iter();
+        let groups = beyond_promise(&self.tally.totals).into_iter();
         groups
             .map(|group| {
                 let page = page(group.first.seed);
@@ -101,7 +101,7 @@ impl ScenarioResult<'_> {
 
     /// The failures that count.
     fn counted(&self) -> impl Iterator<Item = &ReportedFailure<'_>> {
-        let beyond = beyond_promise(&self.tally.figures);
+        let beyond = beyond_promise(&self.tally.totals);
         self.failures.iter().filter(move |it| beyond.iter().all(|group| group.first.seed != it.seed))
     }
 

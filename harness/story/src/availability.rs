@@ -5,11 +5,12 @@ use std::fmt::Write;
 use stormglass_availability::{
     Distribution, Measured, Measures, Percentiles, Scope, Service, Share, Unavailable,
 };
-use stormglass_core::figure::{Figure, Unit};
+use stormglass_core::figure::Unit;
 use stormglass_core::random::{Ratio, Seed};
 use stormglass_core::sorted::SortedMap;
 use stormglass_core::time::{Duration, Skew};
 use stormglass_core::verdict::Undecided;
+use stormglass_explore::Report;
 
 use crate::distributions;
 use crate::figures::{MINUTES_FROM, with_unit};
@@ -230,9 +231,10 @@ impl AvailabilitySummary {
     }
 
     /// Adds the common figures of that run. They also have the recoveries and losses that were no failover.
-    pub(crate) fn add_figures(&mut self, seed: Seed, figures: &[Figure]) {
-        for (name, distribution) in figures.iter().filter_map(Distribution::in_figure) {
-            self.distributions.entry(name.to_owned()).or_default().merge(&distribution);
+    pub(crate) fn add_figures(&mut self, report: &Report) {
+        let (seed, figures) = (report.seed, &report.common_figures);
+        for (name, distribution) in &report.distributions {
+            self.distributions.entry((*name).to_owned()).or_default().merge(distribution);
         }
         let all = &mut self.failovers;
         for figure in figures.iter().filter(|figure| figure.value > 0.0) {

@@ -9,7 +9,7 @@ mod objectives;
 mod table;
 
 use serde::Serialize;
-use stormglass_core::internal::evidence::{EACH_CLIENT, Evidence, Finding, Topic};
+use stormglass_core::evidence::{EACH_CLIENT, Finding, Topic};
 use stormglass_explore::internal::{FAILOVER, REQUESTS};
 use stormglass_plan::scenario::{Expect, Scenario};
 
@@ -28,18 +28,18 @@ pub struct Claims(Vec<Claim>);
 impl Claims {
     pub(crate) fn of(scenario: &Scenario, tally: &Tally) -> Claims {
         let (mut claims, checked) = (Claims::default(), tally.checked());
-        let evidence =
-            || tally.figures.0.iter().filter_map(|(name, counts)| Some((Evidence::of(name)?, counts)));
+        let evidence = || tally.totals.evidence.iter();
         // A calculation has no evidence, and neither have the stored results of earlier releases.
-        let has_evidence = evidence().any(|(it, _)| (it.topic, it.claim) == (Topic::Run, REQUESTS));
+        let has_evidence = evidence().any(|(it, _)| (it.topic, &it.claim[..]) == (Topic::Run, REQUESTS));
         if has_evidence {
             objectives::list(&mut claims, scenario);
         }
         for (it, counts) in evidence() {
-            claims.entry(it.topic, it.claim).add(it, counts);
+            claims.entry(it.topic, &it.claim).add(it, counts);
         }
-        let unserved = evidence().find(|(it, _)| (it.claim, it.finding) == (EACH_CLIENT, Finding::Lacking));
-        claims.add_unserved(unserved.map_or(0, |(_, counts)| counts.samples));
+        let unserved =
+            evidence().find(|(it, _)| (&it.claim[..], it.finding) == (EACH_CLIENT, Finding::Lacking));
+        claims.add_unserved(unserved.map_or(0, |(_, counts)| counts.runs));
         claims.add_checked(&checked, Some(scenario));
         objectives::add_figures(&mut claims, scenario, tally);
         faults::add_effects(&mut claims, scenario, tally);

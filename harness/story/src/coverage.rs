@@ -3,19 +3,19 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use serde::Serialize;
-use stormglass_core::coverage::{Counted, Coverage};
-use stormglass_core::figure::{Figure, Key};
+use stormglass_core::coverage::Coverage;
+use stormglass_explore::Report;
 use stormglass_explore::report::{AFTER_LOSS, KNOWN, WARNED};
 use stormglass_explore::report::{TARGETS, WITHIN_BOUNDS};
 
 use crate::claims::Claims;
-use crate::figures::Figures;
 use crate::table::filled_columns;
+use crate::totals::Totals;
 
 #[doc(hidden)]
 pub const HEADINGS: [&str; 5] = ["check", "cases", "judged", "excused", ""];
 
-/// The cases of all checks. Runs carry them as figures, so that sweeps add them up.
+/// The cases of all checks.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize)]
 #[serde(transparent)]
 pub struct Checked {
@@ -42,12 +42,6 @@ pub struct Checked {
 pub(crate) struct Counts {
     pub(crate) judged: u64,
     pub(crate) excused: u64,
-}
-
-/// Whether a figure is a measurement, and not a count of the cases of a check or of what a run has reached.
-#[must_use]
-pub fn is_measurement(name: &str) -> bool {
-    matches!(Key::of(name), Key::Measurement(_))
 }
 
 impl Checked {
@@ -81,44 +75,29 @@ impl Checked {
 
     /// The cases of one run.
     #[must_use]
-    pub fn in_run(figures: &[Figure]) -> Checked {
-        Checked::of(&mut figures.iter().map(|figure| (&figure.name[..], figure.value)))
+    pub fn in_run(report: &Report) -> Checked {
+        Checked::of(&Totals::of_counts(&report.counts))
     }
 
     /// The cases of all runs of a sweep.
     #[must_use]
-    pub fn in_sweep(figures: &Figures) -> Checked {
-        let mut checked = Checked::of(&mut figures.0.iter().map(|(name, one)| (&name[..], one.total())));
+    pub fn of(totals: &Totals) -> Checked {
+        let mut checked = Checked::default();
         let mut runs: BTreeMap<&str, [u64; 2]> = BTreeMap::new();
-        for (name, statistics) in &figures.0 {
-            if let Key::Cases { check, of, counted: Counted::Judged } = Key::of(name) {
-                let most = &mut runs.entry(check).or_default()[usize::from(of == AFTER_LOSS)];
-                *most = statistics.samples.max(*most);
-            }
+        for ((check, of), cases) in &totals.cases {
+            let counts = Counts { judged: cases.judged, excused: cases.excused };
+            match &of[..] {
+                TARGETS => checked.faults.insert(check.clone(), counts),
+                KNOWN => checked.known.insert(check.clone(), counts),
+                WARNED => checked.warned.insert(check.clone(), counts),
+                Coverage::ROLE_CHANGES if check == Coverage::NEMESIS => checked.role_changes.replace(counts),
+                _ => checked.checks.entry(check.clone()).or_default().insert(of.clone(), counts),
+            };
+            let most = &mut runs.entry(check).or_default()[usize::from(of == AFTER_LOSS)];
+            *most = cases.runs.max(*most);
         }
         let partly = runs.into_iter().filter(|(_, [all, lost])| (1..*all).contains(lost));
         checked.partly_lost = partly.map(|(check, _)| check.to_owned()).collect();
-        checked
-    }
-
-    fn of(figures: &mut dyn Iterator<Item = (&str, f64)>) -> Checked {
-        let mut checked = Checked::default();
-        for (name, value) in figures {
-            let Key::Cases { check, of, counted } = Key::of(name) else { continue };
-            let counts = match of {
-                TARGETS => checked.faults.entry(check.to_owned()).or_default(),
-                KNOWN => checked.known.entry(check.to_owned()).or_default(),
-                WARNED => checked.warned.entry(check.to_owned()).or_default(),
-                Coverage::ROLE_CHANGES if check == Coverage::NEMESIS => {
-                    checked.role_changes.get_or_insert_default()
-                }
-                _ => checked.checks.entry(check.to_owned()).or_default().entry(of.to_owned()).or_default(),
-            };
-            match counted {
-                Counted::Judged => counts.judged += value.round() as u64,
-                Counted::Excused => counts.excused += value.round() as u64,
-            }
-        }
         checked
     }
 
@@ -216,16 +195,16 @@ mod tests {
     #[test]
     fn a_loss_leaves_a_check_unchecked_only_if_every_run_has_one() {
         let unchecked = |losses: &[bool]| {
-            let mut sweep = Figures::default();
+            let mut sweep = Totals::default();
             for &has_loss in losses {
-                let mut run = Vec::new();
+                let mut run = stormglass_core::counts::Counts::default();
                 Coverage::new("entries", 10, 0).add_to("log-kept", &mut run);
                 if has_loss {
                     Coverage::new(AFTER_LOSS, 0, 1).add_to("log-kept", &mut run);
                 }
-                sweep.add(&run);
+                sweep.merge(Totals::of_counts(&run));
             }
-            let checked = Checked::in_sweep(&sweep);
+            let checked = Checked::of(&sweep);
             assert_eq!(checked.table().contains("NOT CHECKED"), !checked.all_excused().is_empty());
             checked.all_excused() == ["log-kept"]
         };

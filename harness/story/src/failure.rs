@@ -6,7 +6,7 @@ use stormglass_core::random::Seed;
 use stormglass_core::verdict::{Undecided, Verdict, Violation};
 use stormglass_explore::Minimized;
 use stormglass_explore::blame::{Decided, ForkMode, Moment};
-use stormglass_explore::internal::{HostNames, Identity};
+use stormglass_explore::internal::Identity;
 use stormglass_explore::report::{Line, Report};
 use stormglass_explore::shrink::EndReason;
 use stormglass_plan::internal::secrets;
@@ -62,7 +62,7 @@ impl<'f> Failure<'f> {
     /// The verdict of the shown run, in words for people.
     pub(crate) fn shown_verdict(&self) -> Verdict {
         let shown = self.minimized.map_or(self.report, |minimized| &minimized.report);
-        let mut verdict = HostNames::of(shown).verdict(&shown.verdict);
+        let mut verdict = shown.host_names.verdict(&shown.verdict);
         // The check means that no fault excuses an exit. Below faults that the failure needs, its words would deny the story.
         if let Verdict::Violated(violation) = &mut verdict
             && self.minimized.is_some()
@@ -86,10 +86,10 @@ pub fn failure_page(failure: &Failure<'_>) -> String {
         let of = if seeds > 1 { format!(" (of {seeds} seeds run)") } else { String::new() };
         format!("{word:<9} {}   seed {seed}{of}   {check}{subject}\n", scenario.name)
     };
-    let checked = Checked::in_run(&report.figures);
+    let checked = Checked::in_run(&report);
     let known = checked.known_shown();
     let beyond = needs::beyond_in(report);
-    let names = HostNames::of(shown);
+    let names = &shown.host_names;
     match &failure.shown_verdict() {
         Verdict::Ok if beyond.is_some() => {
             page.push_str(&head("BEYOND", "it fails only beyond the promise", None));
@@ -100,7 +100,7 @@ pub fn failure_page(failure: &Failure<'_>) -> String {
             indent(&mut page, "`--set known=[]` shows the story");
         }
         Verdict::Ok => {
-            let checked = Checked::in_run(&shown.figures);
+            let checked = Checked::in_run(&shown);
             let idle = checked.idle();
             let all = if scenario.checks.is_some() { "every check that is turned on" } else { "every check" };
             let passed = if idle.is_empty() { all } else { "each check that judged something" };
@@ -213,7 +213,7 @@ fn more(page: &mut String, failure: &Failure<'_>) {
         line(
             page,
             "decided",
-            &HostNames::of(failure.minimized.map_or(failure.report, |it| &it.report)).text(&moment),
+            &failure.minimized.map_or(failure.report, |it| &it.report).host_names.text(&moment),
         );
     }
     if failure.scenario.alerts.is_some() && failure.report.verdict.is_ok() && !failure.report.alerts_checked {
@@ -265,21 +265,15 @@ fn others(page: &mut String, report: &Report, shown: &Report) {
 /// The first few other verdicts that are not ok. `shown` may be the minimized run of `report`.
 pub(crate) fn other_verdicts(report: &Report, shown: &Report) -> Vec<String> {
     // A check of programs can fail in several ways, each of which has its line.
-    let kind = |verdict: &Verdict, run: &Report| {
+    let kind = |verdict: &Verdict| {
         let is_repeated = report.verdicts.iter().filter(|it| it.check() == verdict.check()).count() > 1;
-        (
-            verdict.check().to_owned(),
-            verdict.violation().filter(|_| is_repeated).map(|it| Identity::of(it, &run.figures)),
-        )
+        (verdict.check().to_owned(), verdict.violation().filter(|_| is_repeated).map(Identity::of))
     };
-    let others =
-        report.verdicts.iter().filter(|verdict| kind(verdict, report) != kind(&shown.verdict, shown));
-    let text =
-        |verdict: &Verdict| match shown.verdicts.iter().find(|own| kind(own, shown) == kind(verdict, report))
-        {
-            Some(own) => HostNames::of(shown).verdict(own).to_string(),
-            None => format!("{} (before minimizing)", HostNames::of(report).verdict(verdict)),
-        };
+    let others = report.verdicts.iter().filter(|verdict| kind(verdict) != kind(&shown.verdict));
+    let text = |verdict: &Verdict| match shown.verdicts.iter().find(|own| kind(own) == kind(verdict)) {
+        Some(own) => shown.host_names.verdict(own).to_string(),
+        None => format!("{} (before minimizing)", report.host_names.verdict(verdict)),
+    };
     others.take(5).map(text).collect()
 }
 

@@ -7,12 +7,9 @@ use std::collections::BTreeMap;
 use serde::{Deserialize, Serialize};
 use stormglass_availability::Measures;
 use stormglass_availability::interval::student_quantile;
-use stormglass_core::figure::{Figure, Key, Unit};
+use stormglass_core::figure::{Figure, Unit};
 use stormglass_explore::Report;
-use stormglass_plan::internal::BeyondPromise;
 
-use crate::code::Visits;
-use crate::coverage::is_measurement;
 use crate::table::filled_columns;
 
 #[doc(hidden)]
@@ -54,12 +51,6 @@ pub struct Statistics {
     squares: Sum,
     /// `None` unless every measurement had a prediction.
     predictions: Option<Sum>,
-    /// Only for the code of a program.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub(crate) visits: Option<Visits>,
-    /// Only for a kind of failure beyond the promise: the one with the smallest seed.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub(crate) first_beyond: Option<Box<BeyondPromise>>,
 }
 
 /// A sum as an integer, because sums of floating-point numbers depend on their order. In JSON it is text: it needs 128 bits.
@@ -110,8 +101,6 @@ impl Statistics {
             sum,
             squares,
             predictions,
-            visits: Visits::of(figure),
-            first_beyond: BeyondPromise::of(figure).map(Box::new),
         }
     }
 
@@ -122,9 +111,7 @@ impl Statistics {
         self.at_least = self.at_least.into_iter().chain(other.at_least).reduce(f64::min);
         self.at_most = self.at_most.into_iter().chain(other.at_most).reduce(f64::max);
         self.beyond += other.beyond;
-        self.visits.iter_mut().zip(&other.visits).for_each(|(own, other)| own.merge(other));
-        self.first_beyond =
-            self.first_beyond.take().into_iter().chain(other.first_beyond.clone()).min_by_key(|it| it.seed);
+
         self.sum = self.sum.plus(other.sum);
         self.squares = self.squares.plus(other.squares);
         self.predictions = self.predictions.zip(other.predictions).map(|(own, other)| own.plus(other));
@@ -200,19 +187,9 @@ impl Figures {
         self.0.is_empty()
     }
 
-    /// The same without the counts of checks, which [`Checked`](crate::coverage::Checked) shows.
-    #[must_use]
-    pub fn measurements(&self) -> Figures {
-        let measurements = self.0.iter().filter(|(name, _)| is_measurement(name));
-        Figures(measurements.map(|(name, one)| (name.clone(), one.clone())).collect())
-    }
-
     /// Adds the figures of a run. A value such as 0 / 0 is no measurement.
     pub fn add(&mut self, figures: &[Figure]) {
-        let details = [Key::Violation, Key::Diagnosis].map(Key::name);
-        for figure in
-            figures.iter().filter(|figure| figure.value.is_finite() && !details.contains(&figure.name))
-        {
+        for figure in figures.iter().filter(|figure| figure.value.is_finite()) {
             self.add_statistics(&figure.name, &Statistics::of(figure));
         }
     }
@@ -232,7 +209,7 @@ impl Figures {
     /// A table with a row for each figure.
     #[must_use]
     pub fn table(&self) -> String {
-        let rows = self.0.iter().filter(|(name, _)| is_measurement(name)).map(|(name, one)| {
+        let rows = self.0.iter().map(|(name, one)| {
             let text = |value| with_unit(value, one.unit);
             let exceeded =
                 if one.beyond > 0 { format!(", EXCEEDED by {}", one.beyond) } else { String::new() };
@@ -258,7 +235,7 @@ impl Figures {
 pub fn all_figures(report: &Report) -> Vec<Figure> {
     let is_new = |common: &&Figure| report.figures.iter().all(|own| own.name != common.name);
     let all = report.figures.iter().chain(report.common_figures.iter().filter(is_new));
-    all.filter(|figure| is_measurement(&figure.name)).cloned().collect()
+    all.cloned().collect()
 }
 
 /// A table of the figures of one run.
@@ -286,7 +263,7 @@ pub(crate) fn figure_rows(figures: &[Figure]) -> Vec<Vec<String>> {
 fn shown(figures: &[Figure]) -> Vec<Figure> {
     let mut shown: Vec<Figure> = Vec::new();
     let mut summed_up = Vec::new();
-    for figure in figures.iter().filter(|figure| is_measurement(&figure.name)) {
+    for figure in figures {
         if summed_up.contains(&&figure.name) {
             continue;
         }

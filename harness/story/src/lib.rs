@@ -32,6 +32,7 @@ mod claims;
 pub mod coverage;
 pub mod reach;
 pub mod figures;
+pub mod totals;
 #[doc(hidden)]
 pub mod code;
 pub mod availability;

@@ -1,39 +1,24 @@
 //! What a failure needs, and the failures that are beyond the promise of their scenario.
 
-use serde::Serialize;
 use stormglass_core::numbered::sort_by_key;
 use stormglass_explore::Report;
+use stormglass_plan::diagnosis::{BeyondPromise, Diagnosis};
 use stormglass_plan::hazard::Hazard;
-use stormglass_plan::internal::{BeyondPromise, Diagnosis};
 
-use crate::figures::Figures;
+use crate::totals::{BeyondGroup, Totals};
 
 /// The option with which a failure beyond the promise counts, and so has a story.
 pub const SHOW_BEYOND: &str = "--set 'promises=[]'";
 
-/// The seeds of a sweep that fail in one way beyond the promise.
-#[derive(Serialize)]
-pub struct BeyondGroup<'f> {
-    /// The failure with the smallest seed.
-    #[serde(flatten)]
-    pub first: &'f BeyondPromise,
-    /// The number of all of them.
-    pub seeds: u64,
-}
-
 /// The failures of a sweep that are beyond the promise, ordered by their first seeds.
 #[must_use]
-pub fn beyond_promise(figures: &Figures) -> Vec<BeyondGroup<'_>> {
-    let groups = figures
-        .0
-        .values()
-        .filter_map(|it| Some(BeyondGroup { first: it.first_beyond.as_deref()?, seeds: it.samples }));
-    let mut groups: Vec<BeyondGroup<'_>> = groups.collect();
+pub fn beyond_promise(totals: &Totals) -> Vec<&BeyondGroup> {
+    let mut groups = Vec::from_iter(totals.beyond_promise.values());
     sort_by_key(&mut groups, |group| group.first.seed);
     groups
 }
 
-impl BeyondGroup<'_> {
+impl BeyondGroup {
     /// The arguments that replay its first failure. `called` names the scenario on a command line.
     #[must_use]
     pub fn replay(&self, called: &str) -> String {
@@ -43,7 +28,7 @@ impl BeyondGroup<'_> {
     /// Its text, without a newline at the end.
     #[must_use]
     pub fn page(&self, scenario: &str, replay: &str) -> String {
-        let BeyondPromise { seed, check, message, needs } = self.first;
+        let BeyondPromise { seed, check, message, needs } = &self.first;
         let (seeds, needs) = (self.seeds, &needs.text);
         let (count, message) = (
             if seeds == 1 { "seed fails" } else { "seeds fail" },
@@ -58,7 +43,7 @@ impl BeyondGroup<'_> {
 
 /// The lines about the failure of a seed whose gentler run has this report; `None` if it has no failure beyond the promise.
 pub(crate) fn beyond_in(report: &Report) -> Option<[String; 3]> {
-    let BeyondPromise { check, message, needs, .. } = report.figures.iter().find_map(BeyondPromise::of)?;
+    let BeyondPromise { check, message, needs, .. } = &report.beyond_promise.first()?.1;
     Some([
         format!("{check}: {message}"),
         format!("That needs {}.", needs.text),
@@ -68,7 +53,7 @@ pub(crate) fn beyond_in(report: &Report) -> Option<[String; 3]> {
 
 /// What a failure needs. `shown` may be the minimized run of `report`, which shows it more exactly, unless it has come to need more.
 pub(crate) fn text(report: &Report, shown: &Report) -> Option<String> {
-    let [found, small] = [report, shown].map(|it| Diagnosis::of(&it.figures).map(|it| it.needs));
+    let [found, small] = [report, shown].map(|it| it.diagnosis.clone().map(|it| it.needs));
     match (found, small) {
         (Some(found), Some(small))
             if small.hazards.iter().any(|it| {
@@ -83,6 +68,6 @@ pub(crate) fn text(report: &Report, shown: &Report) -> Option<String> {
 
 /// The entries of `[[known]]` that would accept the failure, if its scenario can list any.
 pub(crate) fn known_entries(report: &Report) -> Option<String> {
-    let Diagnosis { known, translated, .. } = Diagnosis::of(&report.figures)?;
+    let Diagnosis { known, translated, .. } = report.diagnosis.clone()?;
     [translated, known].into_iter().find(|it| !it.is_empty()).map(|it| it.join("\n"))
 }

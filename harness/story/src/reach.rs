@@ -3,7 +3,6 @@
 use std::collections::BTreeMap;
 
 use serde::Serialize;
-use stormglass_core::figure::{Figure, Key};
 use stormglass_core::reach::Subject;
 use stormglass_explore::sweep::ABORT;
 use stormglass_plan::scenario::Scenario;
@@ -33,16 +32,12 @@ impl Reached {
         let without_result = groups.filter(|group| ["panic", ABORT].contains(&&group.signature.check[..]));
         let uncounted_runs = without_result.map(|group| group.seeds).sum();
         let mut reached = Reached { uncounted_runs, ..Reached::default() };
-        for (figure, statistics) in &tally.figures.0 {
-            let runs = statistics.total().round() as u64;
-            match Key::of(figure) {
-                Key::Reached(Subject::Condition, name) => {
-                    reached.conditions.insert(name.to_owned(), runs);
-                }
+        for ((subject, name), &runs) in &tally.totals.reached {
+            match subject {
+                Subject::Condition => _ = reached.conditions.insert(name.clone(), runs),
                 _ if scenario.nemesis.is_none() => {}
-                Key::Reached(Subject::Point, name) => _ = reached.points.insert(name.to_owned(), runs),
-                Key::Reached(_, name) => reached.unlisted_points.push(name.to_owned()),
-                _ => {}
+                Subject::Point => _ = reached.points.insert(name.clone(), runs),
+                Subject::UnlistedPoint => reached.unlisted_points.push(name.clone()),
             }
         }
         reached
@@ -108,18 +103,5 @@ impl Reached {
         let points = self.points.iter().map(|(name, &runs)| (name, runs));
         let points = points.chain(self.unlisted_points.iter().map(|name| (name, 0)));
         conditions.chain(points.map(|(name, runs)| (format!("the point {name} fires"), runs)))
-    }
-}
-
-/// Leaves one figure for each condition of a run. Its nodes and its monitors may use the same name.
-pub(crate) fn merge_conditions(figures: &mut Vec<Figure>) {
-    for index in (1..figures.len()).rev() {
-        let (earlier, rest) = figures.split_at_mut(index);
-        if matches!(rest[0].key(), Key::Reached(..))
-            && let Some(same) = earlier.iter_mut().find(|figure| figure.name == rest[0].name)
-        {
-            same.value = same.value.max(rest[0].value);
-            drop(figures.remove(index));
-        }
     }
 }

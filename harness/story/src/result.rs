@@ -3,7 +3,8 @@
 use std::time::Duration;
 
 use serde::Serialize;
-use stormglass_core::internal::evidence::{Finding, Topic};
+use stormglass_core::counts::Counts;
+use stormglass_core::evidence::{Finding, Topic};
 use stormglass_core::random::Seed;
 use stormglass_core::sorted::SortedSet;
 use stormglass_core::verdict::Verdict;
@@ -16,9 +17,9 @@ use stormglass_plan::scenario::{Expect, Scenario};
 
 use crate::availability::AvailabilitySummary;
 use crate::claims::{self, Claims};
-use crate::coverage::{Checked, is_measurement};
+use crate::coverage::Checked;
 use crate::figures::Figures;
-use crate::reach::merge_conditions;
+use crate::totals::Totals;
 
 /// The combined results of one scenario over many seeds.
 #[derive(Clone, Debug, Default)]
@@ -49,6 +50,8 @@ pub struct Tally {
     pub availability: Option<AvailabilitySummary>,
     /// The figures of all runs.
     pub figures: Figures,
+    /// What they have counted beside their measurements.
+    pub totals: Totals,
     /// Their common figures, if the sweep measures them.
     pub common_figures: Figures,
     /// Runs with which alerting rules were tested.
@@ -82,7 +85,7 @@ pub enum Outcome {
 
 impl Tally {
     /// Adds a report. Reports must be added in order of seed.
-    pub fn add(&mut self, mut report: Report, expect: &Expect) {
+    pub fn add(&mut self, report: Report, expect: &Expect) {
         self.runs += 1;
         self.events += report.stats.events;
         if let Some(loss) = &report.expected_loss {
@@ -92,12 +95,12 @@ impl Tally {
         if let Some(run) = &report.availability {
             let summary = self.availability.get_or_insert_default();
             summary.add(report.seed, run);
-            summary.add_figures(report.seed, &report.common_figures);
+            summary.add_figures(&report);
         }
-        merge_conditions(&mut report.figures);
+        self.totals.merge(Totals::of(&report));
         self.figures.add(&report.figures);
         self.add_failed_checks(&report);
-        report.common_figures.retain(|figure| is_measurement(&figure.name));
+
         self.common_figures.add(&report.common_figures);
         self.alerts_checked += u64::from(report.alerts_checked);
         self.operations += report.invoked as u64;
@@ -127,14 +130,14 @@ impl Tally {
     /// Counts every check that has not passed, and not only the most severe one.
     fn add_failed_checks(&mut self, report: &Report) {
         let failed = report.verdicts.iter().filter(|it| !it.is_ok() && !report.verdict.is_ok());
-        let mut figures = Vec::new();
+        let mut counts = Counts::default();
         for (check, is_violated) in
             SortedSet::from_iter(failed.map(|it| (it.check(), it.violation().is_some())))
         {
             let finding = if is_violated { Finding::Violated } else { Finding::Undecided };
-            Topic::Check.claim(check, &mut figures).add(finding, report.seed.0, "");
+            Topic::Check.claim(check, &mut counts).add(finding, report.seed.0, "");
         }
-        self.figures.add(&figures);
+        self.totals.merge(Totals::of_counts(&counts));
     }
 
     /// The violation with the smallest seed.
@@ -167,16 +170,14 @@ impl Tally {
     /// What each check has judged and excused.
     #[must_use]
     pub fn checked(&self) -> Checked {
-        Checked::in_sweep(&self.figures)
+        Checked::of(&self.totals)
     }
 
     /// How much of the systematic search the runs have done; `None` if they had none.
     #[doc(hidden)]
     #[must_use]
     pub fn searched(&self) -> Option<SearchCounts> {
-        let counts =
-            SearchCounts::of(&|name| self.figures.0.get(name).map_or(0.0, super::figures::Statistics::total));
-        (counts != SearchCounts::default()).then_some(counts)
+        Some(self.totals.search).filter(|it| *it != SearchCounts::default())
     }
 
     /// What the scenario claims, and what the runs have shown about each claim.
@@ -213,6 +214,7 @@ impl Tally {
             runs: 1,
             faults: report.faults as u64,
             effects: report.effects.clone(),
+            totals: Totals::of(report),
             ..Tally::default()
         };
         tally.figures.add(&report.figures);

@@ -12,7 +12,6 @@ use stormglass_core::random::Seed;
 use stormglass_core::settings::DrawnSetting;
 use stormglass_core::system::Role;
 use stormglass_core::time::{Duration, Time};
-use stormglass_core::trace::Record;
 use stormglass_core::verdict::Verdict;
 use stormglass_plan::change::Change;
 use stormglass_plan::configure::Configuration;
@@ -121,11 +120,6 @@ pub trait AnySystem: Send + Sync {
         0
     }
 
-    /// How timelines and pages show a record of its trace.
-    fn detail<'r>(&self, _record: &'r Record) -> Detail<'r> {
-        Detail::Usual
-    }
-
     /// The settings of a plan as its page shows them.
     #[doc(hidden)]
     fn shown_settings(&self, settings: &toml::Table) -> toml::Table {
@@ -186,18 +180,6 @@ pub trait AnySystem: Send + Sync {
     fn further_assertions(&self) -> Vec<&'static str> {
         Vec::new()
     }
-}
-
-/// How timelines and pages show a record of a trace.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[non_exhaustive]
-pub enum Detail<'r> {
-    /// As it is.
-    Usual,
-    /// Not at all, because it explains nothing: an acknowledgement, or a timer that only lets time pass.
-    Routine,
-    /// As this line of a program's log.
-    Output(&'r str),
 }
 
 /// A system with its settings, ready to run.

@@ -4,7 +4,8 @@ use std::collections::BTreeSet;
 
 use stormglass_availability::Measures;
 use stormglass_core::cluster::Cluster;
-use stormglass_core::figure::{Figure, Key};
+use stormglass_core::counts::Counts;
+use stormglass_core::figure::Figure;
 use stormglass_core::history::{History, OperationId};
 use stormglass_core::system::System;
 use stormglass_core::verdict::Verdict;
@@ -157,7 +158,7 @@ impl<S: System> Steps for OfSystem<'_, S> {
                 })
             }
         };
-        Recoveries { judgement, figures: Vec::new(), excuse: None }
+        Recoveries { judgement, figures: Vec::new(), counts: Counts::default(), excuse: None }
     }
 }
 
@@ -170,6 +171,7 @@ fn evaluate(steps: &dyn Steps, plan: &Plan, run: &mut FinishedRun, wanted: &dyn 
         .revealed_losses(plan, run)
         .and_then(|lost| run.measures(plan, &run.history.outline(), lost).ok());
     let (mut figures, mut verdicts, mut later) = (std::mem::take(&mut run.figures), Vec::new(), Vec::new());
+    let mut counts = Counts::default();
     if let Some(measures) = &measures {
         correct_losses(&mut figures, measures);
     }
@@ -177,18 +179,19 @@ fn evaluate(steps: &dyn Steps, plan: &Plan, run: &mut FinishedRun, wanted: &dyn 
     steps.add_figures(it, &mut figures);
     let checks = (0..).map_while(|index| Some((index, steps.check(index)?)));
     for (index, (name, _)) in checks.filter(|&(_, (name, has_figures))| has_figures || wanted(name)) {
-        let Recoveries { judgement, figures: more, excuse } = steps.judge(index, it, &figures);
+        let Recoveries { judgement, figures: more, counts: counted, excuse } =
+            steps.judge(index, it, &figures);
         later.extend(more);
+        counts.add(&counted);
         if wanted(name) {
-            judgement.coverage.add_to(name, &mut later);
+            judgement.coverage.add_to(name, &mut counts);
             verdicts.extend(excuse.into_iter().chain([judgement.verdict]));
         }
     }
     figures.append(&mut later);
     let always = [WARNED, crate::internal::SERVICE_MEMBERS, crate::internal::SERVICE_JOBS];
-    figures.retain(
-        |figure| !matches!(figure.key(), Key::Cases { check, of, .. } if !always.contains(&of) && !wanted(check)),
-    );
+    run.counts.add(&counts);
+    run.counts.cases.retain(|(check, cases)| always.contains(&cases.of) || wanted(check));
     run.figures = figures;
     run.verdicts.append(&mut verdicts);
 }

@@ -35,7 +35,7 @@ mod serving;
 #[doc(hidden)]
 pub mod internal;
 
-pub use any_system::{AnySystem, ConfiguredSystem, Detail};
+pub use any_system::{AnySystem, ConfiguredSystem};
 pub use engines::{AddEngines, EngineInfo, EngineSet, KernelOnly};
 #[doc(hidden)]
 pub use evaluation::WARNED;

@@ -5,10 +5,10 @@ use std::ops::Range;
 
 use crate::judge::AVAILABILITY;
 use crate::{AnySystem, FinishedRun, due_operations};
+use stormglass_core::counts::Counts;
 use stormglass_core::coverage::Coverage;
-use stormglass_core::figure::Figure;
+use stormglass_core::evidence::{Finding, Topic};
 use stormglass_core::history::OperationId;
-use stormglass_core::internal::evidence::{Finding, Topic};
 use stormglass_core::numbered::NumberMap;
 use stormglass_core::op::kv::{KvOp, KvRet};
 use stormglass_core::sorted::SortedMap;
@@ -182,7 +182,7 @@ impl MissingWrites<'_> {
 }
 
 /// Adds the evidence that losses would have been noticed: the keys that were read after an absence, before they were written again.
-pub fn count_reads(writes: &MissingWrites<'_>, if_unread: Finding, figures: &mut Vec<Figure>) {
+pub fn count_reads(writes: &MissingWrites<'_>, if_unread: Finding, run: &mut Counts) {
     let Some(mut accesses) = writes.accesses().filter(|all| !all.is_empty()) else { return };
     stormglass_core::numbered::sort_by_number(&mut accesses, |it| it.at.as_nanos());
     let mut keys: NumberMap<Vec<Access>> = NumberMap::new();
@@ -216,7 +216,7 @@ pub fn count_reads(writes: &MissingWrites<'_>, if_unread: Finding, figures: &mut
     }
     for (origin, [unread, read]) in counts {
         let name = format!("reads after {origin}");
-        let mut claim = Topic::Data.claim(&name, figures);
+        let mut claim = Topic::Data.claim(&name, run);
         match (read, unread) {
             (0, 0) => claim.exempt(1, "runs without an earlier write"),
             _ => claim.judged(read, "keys that were written before").add(

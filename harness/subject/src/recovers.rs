@@ -30,9 +30,9 @@ use stormglass_core::behaviours::Behaviours;
 use stormglass_core::history::{Operation, OperationId, Outcome};
 use stormglass_core::random::Ratio;
 use stormglass_core::time::{Duration, Time};
+use stormglass_core::verdict::ViolationDetails;
 use stormglass_core::verdict::{Verdict, Violation};
 use stormglass_plan::engine::Recovery;
-use stormglass_plan::internal::ViolationDetails;
 use stormglass_plan::plan::Plan;
 
 use crate::history::Outline;

@@ -29,14 +29,15 @@ use std::ops::Range;
 
 use stormglass_availability::internal::cut_off_waits;
 use stormglass_availability::{Interruption, Measures};
+use stormglass_core::counts::Counts;
 use stormglass_core::coverage::Coverage;
+use stormglass_core::evidence::Topic;
 use stormglass_core::excuse::Harm;
 use stormglass_core::figure::Figure;
-use stormglass_core::internal::evidence::Topic;
 use stormglass_core::time::{Duration, Time};
+use stormglass_core::verdict::{Involved, ViolationDetails};
 use stormglass_core::verdict::{Verdict, Violation};
 use stormglass_plan::engine::InjectedFault;
-use stormglass_plan::internal::{Involved, ViolationDetails};
 use stormglass_plan::plan::Plan;
 
 use crate::fault_model::{FaultModel, Window};
@@ -62,6 +63,7 @@ pub struct RecoveryObjective<'a> {
 pub(crate) struct Recoveries {
     pub(crate) judgement: Judgement,
     pub(crate) figures: Vec<Figure>,
+    pub(crate) counts: Counts,
     /// Why a recovery that took longer than the objective is no violation.
     pub(crate) excuse: Option<Verdict>,
 }
@@ -92,12 +94,17 @@ impl<'a> RecoveryObjective<'a> {
     ) -> Recoveries {
         let windows = self.model.windows_of(plan, &run.injected_faults, &run.downs, run.end(plan));
         let [coverage, from_start] = self.coverage(plan, run, &windows, measures);
-        let mut figures = Vec::new();
+        let (mut figures, mut counts) = (Vec::new(), Counts::default());
         if from_start.judged + from_start.excused > 0 {
-            from_start.add_to(check, &mut figures);
+            from_start.add_to(check, &mut counts);
         }
         let Some(measures) = measures else {
-            return Recoveries { judgement: Judgement::new(Verdict::Ok, coverage), figures, excuse: None };
+            return Recoveries {
+                judgement: Judgement::new(Verdict::Ok, coverage),
+                figures,
+                counts,
+                excuse: None,
+            };
         };
         let waits: Vec<(&Interruption, Range<Time>)> = measures
             .interruptions()
@@ -110,10 +117,10 @@ impl<'a> RecoveryObjective<'a> {
         };
         figures.append(&mut self.figures(measures, &waits));
         figures.extend(cut_off_figure(plan, run, measures));
-        Topic::Objective.claim(Measures::RTO, &mut figures).exempt(cut_off_waits(measures).len(), CUT_OFF);
+        Topic::Objective.claim(Measures::RTO, &mut counts).exempt(cut_off_waits(measures).len(), CUT_OFF);
         let missed = measures.interruptions().iter().find(|it| verdict.is_ok() && it.length() > self.rto);
         let excuse = missed.map(|it| Verdict::unknown(WITHIN_BOUNDS.name, excuse(check, plan, run, it)));
-        Recoveries { judgement: Judgement::new(verdict, coverage), figures, excuse }
+        Recoveries { judgement: Judgement::new(verdict, coverage), figures, counts, excuse }
     }
 
     /// The region losses whose recovery was judged, and of those that the system claims to survive, the ones that were judged from their start. The clocks of the

@@ -21,8 +21,8 @@ use stormglass_core::id::{ClientId, NodeId};
 use stormglass_core::sorted::SortedMap;
 use stormglass_core::time::{Duration, Time};
 use stormglass_core::tolerance::Impact;
+use stormglass_core::verdict::ViolationDetails;
 use stormglass_core::verdict::{Verdict, Violation};
-use stormglass_plan::internal::ViolationDetails;
 use stormglass_plan::plan::Plan;
 
 use crate::judge::CheckInfo;

@@ -4,10 +4,10 @@ use std::sync::Arc;
 
 use stormglass_availability::{Down, Leadership};
 use stormglass_core::clock::LocalClock;
+use stormglass_core::counts::Counts;
 use stormglass_core::disk::Disk;
 use stormglass_core::figure::Figure;
 use stormglass_core::id::{Address, NodeId};
-use stormglass_core::internal::event::Event;
 use stormglass_core::metric::Metric;
 use stormglass_core::milestone::Milestone;
 use stormglass_core::monitor::View;
@@ -79,20 +79,6 @@ pub trait Simulation {
 
     /// Returns the records since the last call.
     fn take_records(&mut self) -> Vec<Record>;
-
-    /// The same with their details.
-    #[doc(hidden)]
-    fn take_events(&mut self) -> Vec<Event> {
-        self.take_records().into_iter().map(Event::restored).collect()
-    }
-
-    /// As [`Simulation::finish`], but moves the records of the trace to `events`, with their details.
-    #[doc(hidden)]
-    fn finish_into(self: Box<Self>, events: &mut Vec<Event>) -> FinishedRun {
-        let mut run = self.finish();
-        *events = crate::internal::take_events(&mut run);
-        run
-    }
 
     /// The virtual time.
     fn now(&self) -> Time;
@@ -267,14 +253,6 @@ where
         self.world_mut().take_records()
     }
 
-    fn take_events(&mut self) -> Vec<Event> {
-        self.world_mut().take_events()
-    }
-
-    fn finish_into(self: Box<Self>, events: &mut Vec<Event>) -> FinishedRun {
-        MonitoredRun::finish_into(*self, events).into()
-    }
-
     fn now(&self) -> Time {
         self.world().now()
     }
@@ -380,6 +358,8 @@ pub struct FinishedRun {
     pub verdicts: Vec<Verdict>,
     /// What was measured.
     pub figures: Vec<Figure>,
+    /// What was counted.
+    pub counts: Counts,
     /// Equal for equal runs.
     pub digest: Digest,
     /// Counts of what happened.
@@ -408,6 +388,7 @@ where
             history,
             verdicts,
             figures,
+            counts,
             digest,
             stats,
             injected_faults,
@@ -421,6 +402,7 @@ where
             history: Box::new(history),
             verdicts,
             figures,
+            counts,
             digest,
             stats,
             injected_faults,

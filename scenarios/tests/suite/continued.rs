@@ -42,10 +42,19 @@ fn edit(plan: &mut OpenPlan, draws: &mut Draws) {
 
 fn all_of(run: &FinishedRun) -> String {
     let FinishedRun {
-        digest, stats, verdicts, figures, injected_faults, downs, leadership, recovery, ..
+        digest,
+        stats,
+        verdicts,
+        figures,
+        counts,
+        injected_faults,
+        downs,
+        leadership,
+        recovery,
+        ..
     } = run;
     format!(
-        "{digest:?}\n{stats:?}\n{verdicts:?}\n{figures:?}\n{injected_faults:?}\n{downs:?}\n{leadership:?}\n{recovery:?}\n{:?}",
+        "{digest:?}\n{stats:?}\n{verdicts:?}\n{figures:?}\n{counts:?}\n{injected_faults:?}\n{downs:?}\n{leadership:?}\n{recovery:?}\n{:?}",
         run.history.outline()
     )
 }

@@ -109,13 +109,13 @@ fn the_documented_names_are_those_in_the_code() {
         ("story/src/code.rs", "Code"),
         ("story/src/coverage.rs", "Counts"),
         ("story/src/figures.rs", "Statistics"),
-        ("story/src/needs.rs", "BeyondGroup"),
+        ("story/src/totals.rs", "BeyondGroup"),
         ("story/src/reach.rs", "Reached"),
         ("explore/src/identity.rs", "Signature"),
-        ("explore/src/search/counts.rs", "SearchCounts Level"),
+        ("explore/src/report/search_counts.rs", "SearchCounts Level"),
         ("files/src/settings.rs", "Setting Choice"),
         ("plan/src/effect.rs", "Effect"),
-        ("plan/src/internal.rs", "Needs BeyondPromise"),
+        ("plan/src/diagnosis.rs", "Needs BeyondPromise"),
         ("core/src/trace.rs", "Record"),
         ("core/src/verdict.rs", "Violation Undecided"),
     ];
@@ -129,8 +129,8 @@ fn the_documented_names_are_those_in_the_code() {
     for (file, all) in structs {
         names.extend(all.split(' ').flat_map(|name| fields_of(name, &code(file))));
     }
-    // Only the files of fleets and hunts have these.
-    names.retain(|name| !["visits", "first-beyond"].contains(&&name[..]));
+    // Only the files of fleets and hunts have the totals, and none has the details.
+    names.retain(|name| !["totals", "details"].contains(&&name[..]));
     let reference = Reference::read();
     let parts =
         reference.0.values().flat_map(BTreeMap::keys).flat_map(|path| path.split(['.', '[', ']', '*']));

@@ -1,17 +1,17 @@
 //! The samples that a run adds to the distributions. The leader n3 is isolated from 2.002 s, and n1 is leader from 2.6 s.
 
-use stormglass_availability::{Distribution, Measures};
+use stormglass_availability::Measures;
 
 use super::*;
 
 /// The number of samples and the largest one in milliseconds.
 fn samples(name: &str, served: impl Fn(u32, u64) -> bool, events: &ClusterEvents) -> Option<(u64, u64)> {
     let requests = Requests::of(&steady(served), label, at(10_000)).expect("the history has operations");
-    let figures = requests
+    let all = requests
         .measure(events, &MeasurementSettings::default())
         .expect("requests have succeeded")
-        .distribution_figures();
-    let (_, found) = figures.iter().filter_map(Distribution::in_figure).find(|(own, _)| *own == name)?;
+        .distributions();
+    let (_, found) = all.into_iter().find(|(own, _)| *own == name)?;
     Some((found.samples(), found.percentile(100).as_millis()))
 }
 

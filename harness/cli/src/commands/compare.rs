@@ -103,7 +103,7 @@ impl Compare {
             let SweepResult { scenario, called, tally, .. } = result;
             // A system knows best how to measure itself: its figures replace common ones of the same name.
             let mut figures = tally.common_figures.clone();
-            figures.0.extend(tally.figures.measurements().0);
+            figures.0.extend(tally.figures.clone().0);
             Variant { label, scenario, seeds, tally, figures, replay: app.line(&format!("replay {called}")) }
         });
         let title = format!("Comparison of {}{}", self.scenarios.join(", "), grid.describe());

@@ -123,7 +123,7 @@ impl Hunt {
             ));
         }
         drop(progress);
-        for group in beyond_promise(&record.summary.figures) {
+        for group in beyond_promise(&record.summary.totals) {
             print(
                 out,
                 &format!("{}\n", group.page(&loaded.scenario.name, &app.line(&group.replay(&loaded.called)))),
@@ -157,7 +157,7 @@ fn report(
     }
     let (name, tally) = (&scenario.name, record.tally());
     let mut remarks =
-        Vec::from_iter(tally.figures.code_table().map(|table| format!("code of {name}\n{table}\n")));
+        Vec::from_iter(tally.totals.code_table().map(|table| format!("code of {name}\n{table}\n")));
     let claims = tally.claims(scenario);
     remarks
         .extend((tally.runs > 0).then(|| format!("claims of {name}\n{}\n", claims.short_table(usize::MAX))));
@@ -184,7 +184,7 @@ fn report(
         (0, Some(_)) => "nothing failed, but the result is UNDECIDED".to_owned(),
         (causes, _) => count(causes, "cause"),
     };
-    let found = match beyond_promise(&tally.figures).iter().map(|group| group.seeds).sum::<u64>() {
+    let found = match beyond_promise(&tally.totals).iter().map(|group| group.seeds).sum::<u64>() {
         0 => found,
         seeds => format!("{} failed BEYOND the promise; within it, {found}", count(seeds as usize, "seed")),
     };

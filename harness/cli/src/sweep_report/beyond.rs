@@ -10,7 +10,7 @@ use crate::output::count;
 
 /// The first failure of each kind, with its text.
 pub(super) fn failures(app: &App, result: &SweepResult) -> Vec<ReportedFailure<'static>> {
-    let groups = beyond_promise(&result.tally.figures).into_iter().map(|group| {
+    let groups = beyond_promise(&result.tally.totals).into_iter().map(|group| {
         let replay = app.line(&group.replay(&result.called));
         let page = group.page(&result.scenario.name, &replay);
         ReportedFailure { seed: group.first.seed, verdict: &Verdict::Ok, page, replay }
@@ -20,6 +20,6 @@ pub(super) fn failures(app: &App, result: &SweepResult) -> Vec<ReportedFailure<'
 
 /// Their number, for the last line of a report.
 pub(super) fn total(results: &[SweepResult]) -> Option<String> {
-    let seeds: u64 = results.iter().flat_map(|it| beyond_promise(&it.tally.figures)).map(|it| it.seeds).sum();
+    let seeds: u64 = results.iter().flat_map(|it| beyond_promise(&it.tally.totals)).map(|it| it.seeds).sum();
     (seeds > 0).then(|| format!("{} failed BEYOND the promise", count(seeds as usize, "seed")))
 }

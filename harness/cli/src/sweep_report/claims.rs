@@ -45,8 +45,8 @@ pub(super) fn print_scenarios(
 /// The tables about a scenario, with their titles.
 fn tables(result: &SweepResult, app: &App, Shown { faults, details }: Shown) -> Vec<(&'static str, String)> {
     let SweepResult { scenario, tally, .. } = result;
-    let (claims, figures) = (tally.claims(scenario), tally.figures.measurements());
-    let others = BEYOND_LINES * beyond_promise(&tally.figures).len()
+    let (claims, figures) = (tally.claims(scenario), tally.figures.clone());
+    let others = BEYOND_LINES * beyond_promise(&tally.totals).len()
         + SEARCH_LINES * usize::from(tally.searched().is_some());
     let lines = LINES.saturating_sub(others).max(FEWEST_LINES);
     let short = claims.short_table(lines);
@@ -96,7 +96,7 @@ fn further_tables(
     if !reached.is_empty() {
         tables.push(("reach", if is_drill { reached.table_of_drill() } else { reached.table() }));
     }
-    tables.extend(tally.figures.code_table().map(|table| ("code", table)));
+    tables.extend(tally.totals.code_table().map(|table| ("code", table)));
     let shares = scenario.nemesis.as_ref().is_some_and(|it| it.shares_boots != Some(false))
         && !scenario.phases.warm_up.is_zero();
     if tally.runs > 1 && boot::are_shared(facts) && shares {

@@ -3,7 +3,6 @@
 use std::path::{Path, PathBuf};
 
 use stormglass_console::internal::beyond_promise;
-use stormglass_explore::internal::HostNames;
 use stormglass_report::overview::{Overview, Sweep};
 use stormglass_report::resilience;
 
@@ -35,12 +34,12 @@ pub(super) fn write(
             let replay = pages.app.line(&format!("replay {} --seed {}", result.called, report.seed));
             sweep.add_failure(
                 report.seed,
-                &HostNames::of(report).verdict(&report.verdict),
+                &report.host_names.verdict(&report.verdict),
                 replay,
                 pages.file_name(result, report.seed),
             );
         }
-        for group in beyond_promise(&result.tally.figures) {
+        for group in beyond_promise(&result.tally.totals) {
             sweep.add_beyond(&group, pages.app.line(&group.replay(&result.called)));
         }
         if let Some(surveyed) = pages.surveyed(result) {

@@ -127,7 +127,7 @@ impl Judge<'_> {
             }
             let mut warnings = unchecked(&report);
             if exact.is_costly() {
-                warnings.extend(Checked::in_run(&report.figures).warnings());
+                warnings.extend(Checked::in_run(&report).warnings());
             }
             warn_about(&self.file.display().to_string(), &warnings);
             passed.has_warned = !warnings.is_empty();

@@ -1,9 +1,7 @@
 //! What real programs have done inside: the code that they have reached, and how long they were willing to wait.
 
-use std::fmt;
-use std::str::FromStr;
+use serde::{Deserialize, Serialize};
 
-use crate::figure::{Figure, Key};
 use crate::sorted::{SortedMap, SortedSet};
 use crate::time::Duration;
 
@@ -23,17 +21,11 @@ impl Inside {
         }
         other.waits.iter().for_each(|&wait| _ = self.waits.insert(wait));
     }
-
-    pub(super) fn figures(&self) -> impl Iterator<Item = Figure> {
-        let code = self.code.iter().map(|((of, total), reached)| {
-            Figure::keyed(Key::Code { of, total: *total }, reached.count().into()).about(reached.to_string())
-        });
-        code.chain(self.waits.iter().map(|&wait| Figure::keyed(Key::Wait(wait), 1.0)))
-    }
 }
 
 /// A set of small numbers. As text, it is hexadecimal words of 64 bits.
-#[derive(Clone, Debug, Default, PartialEq, Eq)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(into = "String", try_from = "String")]
 pub struct Indexes(Vec<u64>);
 
 impl Indexes {
@@ -69,16 +61,16 @@ impl Indexes {
     }
 }
 
-impl fmt::Display for Indexes {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        self.0.iter().try_for_each(|word| write!(f, "{word:x} "))
+impl From<Indexes> for String {
+    fn from(indexes: Indexes) -> String {
+        Vec::from_iter(indexes.0.iter().map(|word| format!("{word:x}"))).join(" ")
     }
 }
 
-impl FromStr for Indexes {
-    type Err = std::num::ParseIntError;
+impl TryFrom<String> for Indexes {
+    type Error = std::num::ParseIntError;
 
-    fn from_str(text: &str) -> Result<Indexes, Self::Err> {
+    fn try_from(text: String) -> Result<Indexes, Self::Error> {
         text.split_whitespace()
             .map(|word| u64::from_str_radix(word, 16))
             .collect::<Result<_, _>>()

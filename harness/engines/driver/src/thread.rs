@@ -137,6 +137,7 @@ fn timed_out<O, R>(engine: &str, plan: &Plan, time_limit: Duration) -> Run<O, R>
         injected_faults: Vec::new(),
         beyond_budget: None,
         figures: Vec::new(),
+        counts: Default::default(),
         downs: Vec::new(),
         leadership: Vec::new(),
         recovery: None,

@@ -57,7 +57,7 @@ fn lacks(kind: Kind) -> Option<&'static str> {
         Kind::Slow => Some("virtual time does not advance while a program works on madsim"),
         Kind::ClockDrift => Some("all hosts on madsim share one clock for timers"),
         Kind::Only => Some("the messages of an application have no names"),
-_ => kind.unfit(Facts::default()),
+        _ => kind.unfit(Facts::default()),
     }
 }
 

@@ -62,8 +62,6 @@ impl Engine for Madsim {
         None
     }
 
-    
-
     fn unavailable(&self) -> Option<&'static str> {
         missing_flag()
     }
@@ -79,8 +77,6 @@ impl Engine for MadsimConnections {
     fn lacks(&self, _kind: Kind) -> Option<&'static str> {
         None
     }
-
-    
 
     fn unavailable(&self) -> Option<&'static str> {
         missing_flag()

@@ -185,7 +185,9 @@ fn a_program_starts_when_the_last_of_overlapping_faults_ends() {
         id: at,
         at: ms(at),
         until: ms(until),
-        after: None, ends_after: None, operations: 0,
+        after: None,
+        ends_after: None,
+        operations: 0,
         inject,
     });
     let plan = Arc::new(Plan { faults: faults.into(), ..Plan::clone(&plan(1, None, Link::default())) });

@@ -47,8 +47,6 @@ impl Engine for Tokio {
         None
     }
 
-    
-
     fn run<S: System>(&self, system: &S, plan: &Arc<Plan>, tracing: Tracing) -> Run<S::Op, S::Ret> {
         self.run_within(REAL_TIME_LIMIT, system, plan, tracing)
     }

@@ -8,11 +8,12 @@ use std::rc::Rc;
 use std::sync::Arc;
 use std::time::{Duration, SystemTime};
 
-use stormglass_core::facts::Facts;
 use stormglass_core::cluster::Cluster;
+use stormglass_core::facts::Facts;
 use stormglass_core::random::CausalId;
 use stormglass_core::time::Time;
 use stormglass_core::trace::{self, Record};
+use stormglass_core::verdict::ViolationDetails;
 use stormglass_core::verdict::{Verdict, Violation};
 use stormglass_engine_driver::{
     Application, ByteFate, HostDriver, Hosted, REAL_TIME_LIMIT, SharedRun, ThreadExit, run_with_exit,
@@ -90,7 +91,7 @@ fn lacks(kind: Kind) -> Option<&'static str> {
         Kind::Corrupt => Some("TCP detects corrupted segments and sends them again; use `loss` instead"),
         Kind::Duplicate => Some("TCP ignores duplicate segments, and turmoil cannot duplicate datagrams"),
         Kind::Only => Some("the messages of an application have no names"),
-_ => kind.unfit(Facts::default()),
+        _ => kind.unfit(Facts::default()),
     }
 }
 
@@ -336,7 +337,7 @@ impl<A: Application> HostedRun<A> {
         let name =
             panic.host.map_or_else(|| "a host".to_owned(), |host| self.cluster.address_at(host).to_string());
         let summary = format!("{name} panicked: {}", panic.message);
-        let mut evidence: Vec<String> = panic.location.into_iter().collect();
+        let mut evidence: Vec<String> = panic.location.iter().cloned().collect();
         if panic.message.contains("IO is disabled") {
             evidence.push(REAL_SOCKETS_HINT.to_owned());
         }
@@ -349,7 +350,27 @@ impl<A: Application> HostedRun<A> {
                     .to_owned(),
             );
         }
-        Violation { at: Some(self.now.get()), evidence, ..Violation::new("panic", summary) }
+        ViolationDetails::of_panic(panic.location).attach(Violation {
+            at: Some(self.now.get()),
+            evidence,
+            ..Violation::new("panic", summary)
+        })
+    }
+}
+
+impl<A: Application> HostedRun<A> {
+    fn blank_record(&self, kind: trace::Kind, hosts: [usize; 2], id: CausalId) -> Record {
+        let [address, peer] = hosts.map(|host| Some(self.cluster.address_at(host)));
+        Record {
+            at: self.now.get(),
+            address,
+            peer,
+            kind,
+            id,
+            cause: id,
+            text: String::new(),
+            details: trace::Details::None,
+        }
     }
 }
 
@@ -379,8 +400,14 @@ impl<A: Application> NetworkView for HostedRun<A> {
     }
 
     fn record(&self, kind: trace::Kind, host: usize, peer: usize, id: CausalId, text: &str) {
-        let [address, peer] = [host, peer].map(|host| Some(self.cluster.address_at(host)));
-        let record = Record { at: self.now.get(), address, peer, kind, id, cause: id, text: text.to_owned() };
-        self.shared_run.driver.add_record(record);
+        self.shared_run
+            .driver
+            .add_record(Record { text: text.to_owned(), ..self.blank_record(kind, [host, peer], id) });
+    }
+
+    fn record_drop(&self, from: usize, to: usize, id: CausalId, why: trace::DropReason) {
+        self.shared_run.driver.add_record(
+            self.blank_record(trace::Kind::Drop, [from, to], id).noting(trace::Note::Dropped(why)),
+        );
     }
 }

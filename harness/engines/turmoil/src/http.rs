@@ -21,7 +21,6 @@ use tokio::time::Instant;
 
 use crate::net::{TcpListener, TcpStream};
 
-
 /// The default timeout for a response.
 const DEFAULT_TIMEOUT: Duration = Duration::from_secs(1);
 

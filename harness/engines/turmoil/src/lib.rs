@@ -50,7 +50,6 @@ mod run;
 mod seeding;
 pub mod task;
 #[cfg(feature = "http")]
-
 use std::sync::Arc;
 use std::time::Duration;
 
@@ -103,8 +102,6 @@ impl Engine for Turmoil {
     fn lacks(&self, _kind: Kind) -> Option<&'static str> {
         None
     }
-
-    
 
     fn run<S: System>(&self, system: &S, plan: &Arc<Plan>, tracing: Tracing) -> Run<S::Op, S::Ret> {
         self.run_within(REAL_TIME_LIMIT, system, plan, tracing)

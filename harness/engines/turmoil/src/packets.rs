@@ -18,7 +18,7 @@ use std::net::IpAddr;
 
 use stormglass_core::random::CausalId;
 use stormglass_core::time::{Duration, Time};
-use stormglass_core::trace;
+use stormglass_core::trace::{self, DropReason};
 use stormglass_engine_driver::ByteFate;
 use stormglass_plan::engine::Tracing;
 use turmoil::{LinksIter, Protocol, Segment, SentRef};
@@ -50,6 +50,8 @@ pub(crate) trait NetworkView {
     fn is_cut(&self, from: usize, to: usize) -> bool;
     /// Adds an event of a packet to the trace.
     fn record(&self, kind: trace::Kind, host: usize, peer: usize, id: CausalId, text: &str);
+    /// Adds the loss of a packet to the trace.
+    fn record_drop(&self, from: usize, to: usize, id: CausalId, why: DropReason);
 }
 
 /// All packets in flight, by link, in turmoil's order.
@@ -151,16 +153,16 @@ impl Packet {
         self.state = match (delay_of(there), back.map_or(Ok(Duration::ZERO), delay_of)) {
             (Ok(there), Ok(back)) => State::Arrives(now + there + back),
             (Err(Some(fault)), _) | (_, Err(Some(fault))) => State::Held(fault),
-            _ if network.is_cut(self.from, self.to) => self.after_loss(now, "the link is cut", network),
-            (Ok(_), _) => self.after_loss(now, "the answer to its handshake did not arrive", network),
-            _ => self.after_loss(now, "lost on the way", network),
+            _ if network.is_cut(self.from, self.to) => self.after_loss(now, DropReason::LinkCut, network),
+            (Ok(_), _) => self.after_loss(now, DropReason::HandshakeUnanswered, network),
+            _ => self.after_loss(now, DropReason::Random, network),
         };
     }
 
     /// A lost datagram stays lost. TCP sends a lost segment again, each time after a longer delay.
-    fn after_loss(&mut self, now: Time, why: &str, network: &impl NetworkView) -> State {
+    fn after_loss(&mut self, now: Time, why: DropReason, network: &impl NetworkView) -> State {
         if let Some((id, _)) = self.traced {
-            network.record(trace::Kind::Drop, self.from, self.to, id, why);
+            network.record_drop(self.from, self.to, id, why);
         }
         if self.kind == Kind::Datagram {
             return State::Lost;

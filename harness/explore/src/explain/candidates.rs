@@ -7,7 +7,6 @@ use stormglass_core::id::{Address, ClientId, NodeId};
 use stormglass_core::sorted::SortedMap;
 use stormglass_core::time::Time;
 use stormglass_core::verdict::Violation;
-use stormglass_plan::internal::ViolationDetails;
 use stormglass_plan::plan::{OpenPlan, PlannedOperation};
 use stormglass_subject::history::Outline;
 use stormglass_subject::{ClientHistory, FinishedRun, Simulation};
@@ -112,10 +111,7 @@ fn result(
     let (found, cause) = match judged {
         Ok(judged) => match judged.violation(check) {
             Some(violation) => (
-                Some((
-                    finding(plan, &judged.run, &judged.outline, violation),
-                    Identity::of(violation, &judged.run.figures),
-                )),
+                Some((finding(plan, &judged.run, &judged.outline, violation), Identity::of(violation))),
                 OutageCause::of(plan, &judged, violation),
             ),
             None => (None, OutageCause::default()),
@@ -129,7 +125,7 @@ fn result(
                 invoked: Vec::new(),
                 injected_faults: Vec::new(),
             };
-            let identity = Identity::new(&violation, ViolationDetails::of_panic(location));
+            let identity = Identity::of_panic(&violation.summary, location);
             ((check == PANIC).then_some((finding, identity)), OutageCause::default())
         }
     };

@@ -1,8 +1,8 @@
 //! Adds to the report of a failure what it needs, and the entries of `[[known]]` that would accept it.
 
 use stormglass_core::verdict::Verdict;
+use stormglass_plan::diagnosis::Diagnosis;
 use stormglass_plan::hazard::Hazard;
-use stormglass_plan::internal::{Diagnosis, ViolationDetails};
 
 use super::known_entry::{self, Target};
 use crate::identity::accused;
@@ -20,9 +20,7 @@ pub(super) fn depends_on_plan(verdict: &Verdict) -> bool {
 
 /// Whether the report is that of a failure which can have a diagnosis, and has none yet.
 pub(crate) fn is_due(report: &Report) -> bool {
-    report.verdict.violation().is_some()
-        && depends_on_plan(&report.verdict)
-        && Diagnosis::of(&report.figures).is_none()
+    report.verdict.violation().is_some() && depends_on_plan(&report.verdict) && report.diagnosis.is_none()
 }
 
 /// Diagnoses the report of this trial. Only a scenario that must pass `can_list` known failures.
@@ -31,7 +29,7 @@ pub(crate) fn add(trial: &Trial, report: &mut Report, can_list: bool) {
         return;
     }
     let mut runs = GentlerRuns::default();
-    let mut needs_of = |verdict| runs.needs(trial, &Symptom::of(verdict, &report.figures));
+    let mut needs_of = |verdict| runs.needs(trial, &Symptom::of(verdict));
     let mut diagnosis =
         Diagnosis { needs: needs_of(&report.verdict), known: Vec::new(), translated: Vec::new() };
     let target = Target::of(trial);
@@ -39,10 +37,10 @@ pub(crate) fn add(trial: &Trial, report: &mut Report, can_list: bool) {
     let checks = if can_list { trial.setup.subject.checks() } else { Vec::new() };
     for verdict in report.verdicts.iter().filter(|it| checks.iter().any(|check| check.name == it.check())) {
         let Some(violation) = verdict.violation() else { continue };
-        let details = ViolationDetails::of(violation, &report.figures);
+        let details = &*violation.details;
         // The name keeps the entry from accepting the same failure of another service.
         let named = trial.host_names().verdict(verdict);
-        let named = named.violation().filter(|_| accused(violation, &details).len() == 1);
+        let named = named.violation().filter(|_| accused(violation).len() == 1);
         let needs = needs_of(verdict).hazards;
         let entry = |target| known_entry::text(named.unwrap_or(violation), &details, &needs, target);
         if !diagnosis.known.contains(&entry(Target::Scenario)) {
@@ -50,17 +48,13 @@ pub(crate) fn add(trial: &Trial, report: &mut Report, can_list: bool) {
             diagnosis.translated.extend((target != Target::Scenario).then(|| entry(target)));
         }
     }
-    diagnosis.add_to(&mut report.figures);
+    report.diagnosis = Some(diagnosis);
 }
 
 /// If the `minimized` run of a trial needs a harsh disk, but the trial does not: the gentler trial that has the same failure.
 pub(super) fn on_usual_disk(trial: &Trial, minimized: &Report) -> Option<Trial> {
-    Diagnosis::of(&minimized.figures).filter(|it| it.needs.hazards.contains(&Hazard::HarshDisk))?;
+    minimized.diagnosis.as_ref().filter(|it| it.needs.hazards.contains(&Hazard::HarshDisk))?;
     let mut harsh = trial.assumptions();
     harsh.retain(|it| it.hazard() == Hazard::HarshDisk);
-    GentlerRuns::default().failing_without(
-        trial,
-        &harsh,
-        &Symptom::of(&minimized.verdict, &minimized.figures),
-    )
+    GentlerRuns::default().failing_without(trial, &harsh, &Symptom::of(&minimized.verdict))
 }

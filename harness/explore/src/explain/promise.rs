@@ -8,16 +8,15 @@
 
 use std::sync::Arc;
 
-use stormglass_core::figure::{Figure, Key};
+use stormglass_core::coverage::Coverage;
 use stormglass_core::random::Seed;
 use stormglass_core::verdict::Verdict;
+use stormglass_plan::diagnosis::BeyondPromise;
 use stormglass_plan::engine::Tracing;
-use stormglass_plan::internal::BeyondPromise;
 use stormglass_plan::problem::Problem;
 
 use super::audit::{Repeatable as _, run_catching_panics};
 use super::diagnosis::depends_on_plan;
-use crate::host_names::HostNames;
 use crate::identity::Identity;
 use crate::judging::needs::{GentlerRuns, Symptom};
 use crate::prepare::promise::Counted;
@@ -54,9 +53,9 @@ impl Prepared {
             (Counted::Gentler(_), Verdict::Violated(violation)) => {
                 violation.evidence.push(IS_GENTLER.to_owned());
             }
-            (Counted::Beyond { drawn, figure, .. }, _) => {
+            (Counted::Beyond { drawn, failure, .. }, _) => {
                 copy_faults(&drawn, &mut report);
-                report.figures.push(figure);
+                report.beyond_promise.push(*failure);
             }
             _ => {}
         }
@@ -117,7 +116,7 @@ fn search(trial: &Trial, drawn: Option<Report>) -> Result<(Counted, Report), Pro
         runs.add_passed(neighbour.plan);
     }
     // This search takes other ways, and can still arrive within the promise.
-    let (gentlest, needs) = runs.search(trial, &Symptom::of(&drawn.verdict, &drawn.figures));
+    let (gentlest, needs) = runs.search(trial, &Symptom::of(&drawn.verdict));
     if gentlest.unpromised().is_empty() {
         let report = run(&gentlest)?;
         return Ok(if report.verdict.is_ok() {
@@ -128,22 +127,22 @@ fn search(trial: &Trial, drawn: Option<Report>) -> Result<(Counted, Report), Pro
     }
     let check = drawn.verdict.check().to_owned();
     let identity = Identity::of_report(&drawn).map_or_else(|| check.clone(), |it| it.to_string());
-    let message = match &HostNames::of(&drawn).verdict(&drawn.verdict) {
+    let message = match &drawn.host_names.verdict(&drawn.verdict) {
         Verdict::Violated(violation) => violation.summary.clone(),
         Verdict::Unknown(undecided) => format!("it could not decide: {}", undecided.reason),
         Verdict::Ok => unreachable!("the run has failed"),
     };
     let kind = format!("{identity}; needs {}", needs.classes());
-    let figure = BeyondPromise { seed: drawn.seed, check, message, needs }.to_figure(&kind);
-    Ok((Counted::Beyond { gentler: gentler.plan, drawn: Arc::new(drawn), figure }, report))
+    let failure = Box::new((kind, BeyondPromise { seed: drawn.seed, check, message, needs }));
+    Ok((Counted::Beyond { gentler: gentler.plan, drawn: Arc::new(drawn), failure }, report))
 }
 
 /// The seed has injected the faults of its drawn run, so the report counts those. A run that has panicked has no such counts.
 fn copy_faults(drawn: &Report, report: &mut Report) {
-    let is_of_faults = |it: &Figure| matches!(it.key(), Key::Cases { of: TARGETS, .. });
+    let is_of_faults = |(_, cases): &(String, Coverage)| cases.of == TARGETS;
     if !drawn.effects.is_empty() {
         (report.faults, report.effects) = (drawn.faults, drawn.effects.clone());
-        report.figures.retain(|it| !is_of_faults(it));
-        report.figures.extend(drawn.figures.iter().filter(|it| is_of_faults(it)).cloned());
+        report.counts.cases.retain(|it| !is_of_faults(it));
+        report.counts.cases.extend(drawn.counts.cases.iter().filter(|it| is_of_faults(it)).cloned());
     }
 }

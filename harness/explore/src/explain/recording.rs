@@ -197,8 +197,7 @@ pub(crate) fn record(mut trial: Trial, messages: Messages) -> Result<(Recording,
         }
     }
     let report = Report { trace: None, ..run_catching_panics(trial, Tracing::On)? };
-    let mut recorder =
-        Recorder::new(plan, Messages::All, Snapshots::of_run(&report), Tidier::new(&*trial.setup.subject));
+    let mut recorder = Recorder::new(plan, Messages::All, Snapshots::of_run(&report), Tidier::default());
     let mut survey = Survey::new(report.stats.events);
     let simulation = with_logs(trial, Tracing::On, |logs| {
         // The report already contains the panic of a constructor.
@@ -252,7 +251,7 @@ fn record_spans(
 ) -> (Recording, Vec<Span>) {
     let steps = spans.iter().map(|span| survey.steps_in(span)).sum();
     let snapshots = Snapshots::of_excerpts(report, plan.cluster.len(), steps);
-    let mut recorder = Recorder::new(plan, messages, snapshots, Tidier::new(&*trial.setup.subject));
+    let mut recorder = Recorder::new(plan, messages, snapshots, Tidier::default());
     let (simulation, recorded) = with_logs(trial, Tracing::On, |logs| {
         let mut simulation = start_again(&trial.system, &trial.plan, Tracing::On);
         let recorded = recorder.record_spans(&mut *simulation, spans, logs.as_ref());

@@ -3,14 +3,15 @@
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-use stormglass_core::internal::event::{Event, Note, into_trace};
+use stormglass_availability::Measures;
 use stormglass_core::random::Seed;
 use stormglass_core::sorted::SortedSet;
 use stormglass_core::time::Time;
+use stormglass_core::trace::Trace;
+use stormglass_core::trace::{Note, Record};
 use stormglass_core::verdict::{Verdict, Violation};
 use stormglass_plan::effect::Effects;
 use stormglass_plan::engine::{Effect, Tracing};
-use stormglass_plan::internal::ViolationDetails;
 use stormglass_plan::plan::{OpenPlan, Plan};
 use stormglass_plan::probe::Probe;
 use stormglass_plan::problem::Problem;
@@ -44,7 +45,7 @@ impl Repeatable for Trial {
         let described = self.as_run(scripted.as_deref());
         let (plan, mut judged) = (&*described.plan, described.judge(run, self));
         let failures = judged.verdicts.len();
-        known::remove(self, &mut judged.verdicts, &mut judged.run.figures);
+        known::remove(self, &mut judged.verdicts, &mut judged.run.counts);
         let is_accepted = judged.verdicts.len() < failures;
         evidence::record(&described, &mut judged, is_accepted);
         let JudgedRun { mut run, outline, verdicts, measures, expected_loss, .. } = judged;
@@ -65,7 +66,7 @@ impl Repeatable for Trial {
                     injected_faults,
                     events: &events,
                     contrast: &contrast,
-                    details: &ViolationDetails::of(violation, &run.figures),
+                    details: &violation.details,
                     vocabulary: &self.setup.subject.vocabulary(&self.plan),
                     names: &self.host_names(),
                 };
@@ -86,12 +87,11 @@ impl Repeatable for Trial {
             events.retain(|event| !event.note().is_some_and(Note::is_added_to_log));
         }
         for event in &mut events {
-            timeline::output_as_log(&*self.setup.subject, event);
+            timeline::output_as_log(event);
         }
         run.figures.extend(stormglass_plan::outages::Outages::figure(&self.plan));
-        written_faults::count_targets(plan, &run.injected_faults, &mut run.figures);
-        run.figures.extend(self.modes.figures());
-        run.figures.extend(self.host_names().figure());
+        written_faults::count_targets(plan, &run.injected_faults, &mut run.counts);
+        self.modes.add_to(&mut run.counts);
         let (operations, measures) = (outline.operations(), measures.filter(|_| self.setup.measures));
         Ok(Report {
             seed: self.seed(),
@@ -111,6 +111,12 @@ impl Repeatable for Trial {
                     )
                 },
             ),
+            distributions: measures
+                .iter()
+                .flatten()
+                .filter(|_| self.setup.subject.has_requests())
+                .flat_map(Measures::distributions)
+                .collect(),
             alerts_checked: false,
             availability: measures.map(|measures| Box::new(measures.map(|it| it.measured().clone()))),
             expected_loss,
@@ -118,8 +124,13 @@ impl Repeatable for Trial {
             verdict,
             verdicts,
             timeline,
-            trace: run.trace.map(|_| into_trace(events)),
+            trace: run.trace.map(|_| Trace { records: events }),
             figures: run.figures,
+            counts: run.counts,
+            host_names: self.host_names(),
+            search: Default::default(),
+            diagnosis: None,
+            beyond_promise: Vec::new(),
         })
     }
 
@@ -142,7 +153,7 @@ pub(super) fn is_about_liveness(verdict: &Verdict) -> bool {
 }
 
 /// Of threads with the same stack, only the first is shown.
-fn stuck_threads(events: &[Event]) -> Vec<String> {
+fn stuck_threads(events: &[Record]) -> Vec<String> {
     let mut stacks = SortedSet::new();
     let threads = events.iter().filter_map(|event| match event.note() {
         Some(Note::StuckThread(text)) => Some((event.address?, text)),

@@ -108,7 +108,7 @@ pub(crate) fn observe_single_check(
         drop(watched);
         let mut judged = trial.as_run(scripted.as_deref()).judge(run, trial);
         if !can_stop {
-            known::remove(trial, &mut judged.verdicts, &mut Vec::new());
+            known::remove(trial, &mut judged.verdicts, &mut judged.run.counts);
         }
         judged
     });

@@ -33,16 +33,15 @@ mod wording;
 
 use stormglass_core::history::OperationId;
 use stormglass_core::id::Address;
-use stormglass_core::internal::event::{Details, Event, Untimed, parents};
 use stormglass_core::time::{Duration, Time};
-use stormglass_core::trace::{Kind, Record, Trace};
+use stormglass_core::trace::{Details, Kind, Record, Trace, Untimed, parents};
 use stormglass_core::verdict::Violation;
+use stormglass_core::verdict::ViolationDetails;
 use stormglass_plan::engine::InjectedFault;
-use stormglass_plan::internal::ViolationDetails;
 use stormglass_plan::plan::{OpenPlan, Plan};
-use stormglass_subject::internal::detail;
+
 use stormglass_subject::internal::vocabulary::Vocabulary;
-use stormglass_subject::{AnySystem, ClientHistory, Detail, Simulation};
+use stormglass_subject::{AnySystem, ClientHistory, Simulation};
 
 use crate::host_names::HostNames;
 use crate::names::PANIC;
@@ -75,7 +74,7 @@ pub(crate) struct TracedRun<'r> {
     pub(crate) history: &'r dyn ClientHistory,
     pub(crate) outline: &'r Outline,
     pub(crate) injected_faults: &'r [InjectedFault],
-    pub(crate) events: &'r [Event],
+    pub(crate) events: &'r [Record],
     pub(crate) contrast: &'r Contrast,
     /// What the check has stated about the violation.
     pub(crate) details: &'r ViolationDetails,
@@ -130,15 +129,17 @@ pub(crate) fn with_story(mut lines: Vec<Line>, story: Vec<(Time, String)>) -> Ve
 /// The timeline of a violation without the routine records of its system, and with some output of its programs.
 pub(crate) fn of_system(system: &dyn AnySystem, violation: &Violation, run: &TracedRun<'_>) -> Vec<Line> {
     let (records, violation) = (run.events, &with_revealing_read(system, violation, run));
-    if !system.facts().has_operating_system && records.iter().all(|it| detail(system, it) == Detail::Usual) {
+    if !system.facts().has_operating_system
+        && records.iter().all(|it| !matches!(it.details, Details::Routine | Details::Output(_)))
+    {
         return lines(&of_violation(violation, run, false), run);
     }
-    let (mut tidier, mut shown, mut output) = (Tidier::new(system), Vec::new(), Vec::new());
+    let (mut tidier, mut shown, mut output) = (Tidier::default(), Vec::new(), Vec::new());
     let mut preempted = Vec::new();
     for record in records {
-        match detail(system, record) {
-            _ if record.details == Details::Preemption => preempted.push(record),
-            Detail::Output(text) => output.push((record, text)),
+        match &record.details {
+            Details::Preemption => preempted.push(record),
+            Details::Output(text) => output.push((record, &**text)),
             _ => shown.extend(tidier.shown(record.clone())),
         }
     }
@@ -190,10 +191,7 @@ pub fn milestones(trace: &Trace, plan: &Plan, faults: &[InjectedFault], phrases:
         let text = match record.kind {
             Kind::Fault => {
                 shown.clear();
-                format!(
-                    "fault {}",
-                    fault::words(&Event::restored(record.clone()), plan, faults, &HostNames::default())
-                )
+                format!("fault {}", fault::words(&record, plan, faults, &HostNames::default()))
             }
             Kind::Event => {
                 let event = wording::event(&record.text);
@@ -228,7 +226,7 @@ pub(crate) fn last_steps(trial: &Trial) -> Option<LastSteps> {
 
 fn steps_before_panic(trial: &Trial, simulation: &mut dyn Simulation, at: Time) -> LastSteps {
     let trial = trial.as_run(simulation.scripted_plan().as_deref());
-    let (plan, events) = (&*trial.plan, &simulation.take_events());
+    let (plan, events) = (&*trial.plan, &simulation.take_records());
     let without_each_fault = trial.contrast.iter().flat_map(|it| it.without_each_fault.clone()).collect();
     let (history, injected_faults) = (simulation.history(), simulation.injected_faults());
     let (outline, contrast) = (&history.outline(), &Contrast { without_each_fault, ..Contrast::default() });

@@ -41,7 +41,7 @@ pub(crate) fn judge(plan: &Plan, run: &mut FinishedRun, verdicts: &mut Vec<Verdi
     if runs.count(worst.is_none() || excess == Excess::Fails) {
         verdicts.extend(worst.map(|figure| verdict(figure, reason, plan, run)));
     }
-    runs.add_to(CHECK, &mut run.figures);
+    runs.add_to(CHECK, &mut run.counts);
 }
 
 /// Without a fault that could excuse it, the excess is a violation.

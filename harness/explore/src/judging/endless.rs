@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 
 use stormglass_availability::internal::{cut_off_waits, outages, served_by};
 use stormglass_availability::{GapEnd, Measures, Unavailable};
-use stormglass_core::internal::evidence::{Finding, Topic};
+use stormglass_core::evidence::{Finding, Topic};
 use stormglass_core::time::Duration;
 use stormglass_core::verdict::Verdict;
 use stormglass_plan::plan::Plan;
@@ -55,7 +55,7 @@ pub(super) fn judge(trial: &Trial, run: &mut FinishedRun, outline: &Outline, ver
         }
         _ => return,
     };
-    Topic::Objective.claim(claim, &mut run.figures).add(Finding::Undecided, plan.seed.0, "");
+    Topic::Objective.claim(claim, &mut run.counts).add(Finding::Undecided, plan.seed.0, "");
     verdicts.push(Verdict::unknown(check, format!(
         "the service did not return while {} lasted, which only the end of its phase at {heal} stopped; lengthen `phases.chaos`, or give the fault a `lasts`",
         fault.origin
@@ -81,7 +81,7 @@ pub(super) fn judge_unseen_end(
             && (!it.causes.is_empty() || has_steps())
     });
     let Some(outage) = unseen.filter(|_| verdicts.is_empty()) else { return };
-    let mut claim = Topic::Objective.claim("unavailable-at-most", &mut run.figures);
+    let mut claim = Topic::Objective.claim("unavailable-at-most", &mut run.counts);
     if trial.setup.is_drill {
         claim.add(Finding::Undecided, plan.seed.0, "");
         verdicts.push(Verdict::unknown(AVAILABILITY.name, format!("requests ended during the outage from {}, so it may have lasted longer than {most}; lengthen `phases.chaos`", outage.from)));

@@ -3,11 +3,10 @@
 mod objectives;
 
 use stormglass_availability::LeadershipChange;
-use stormglass_core::coverage::{Counted, Coverage};
-use stormglass_core::figure::{Figure, Key};
-use stormglass_core::internal::evidence::{Evidence, Finding, Topic};
+use stormglass_core::counts::Counts;
+use stormglass_core::coverage::Coverage;
+use stormglass_core::evidence::{Finding, Topic};
 use stormglass_core::verdict::Verdict;
-use stormglass_plan::internal::ViolationDetails;
 use stormglass_plan::kind::OpenKind;
 use stormglass_subject::internal::incidents::{Incident, incidents};
 use stormglass_subject::internal::{EVERY_KIND, SERVICE_CHECKS, SERVICE_JOBS, SERVICE_MEMBERS, count_reads};
@@ -27,42 +26,40 @@ pub const FAILOVER: &str = "failover";
 /// The check whose rules are claims of their own.
 pub const ASSERTIONS: &str = "assertions";
 
-/// Adds the evidence to the figures of the run. Its verdicts are those that count. A failure that `is_accepted` explains what the run lacks.
+/// Adds the evidence to the counts of the run. Its verdicts are those that count. A failure that `is_accepted` explains what the run lacks.
 pub(crate) fn record(trial: &Trial, judged: &mut JudgedRun, is_accepted: bool) {
     let JudgedRun { run, outline, verdicts, streams, .. } = &*judged;
-    let (incidents, mut figures) = (incidents(&trial.plan, run), Vec::new());
+    let (incidents, mut counts) = (incidents(&trial.plan, run), Counts::default());
     let requests = outline.operations().iter().filter(|it| it.op != NO_REQUEST).count();
-    Topic::Run.claim(REQUESTS, &mut figures).judged(requests, "requests");
-    objectives::record(trial, judged, &incidents, &mut figures);
+    Topic::Run.claim(REQUESTS, &mut counts).judged(requests, "requests");
+    objectives::record(trial, judged, &incidents, &mut counts);
     if let Some(streams) = streams {
         let is_steady = trial.setup.written.has_steady_workload;
         let failure = failure_of(&[RECOVERS.name, EVERY_KIND], verdicts).map(|it| (it, trial.own_seed().0));
-        streams.add_evidence(&|check| trial.is_enabled(check), is_steady, failure, &mut figures);
+        streams.add_evidence(&|check| trial.is_enabled(check), is_steady, failure, &mut counts);
     }
     if let Some(unread) = meaning_of_unread_keys(trial, judged) {
-        count_reads(&trial.missing_writes(run, outline), unread, &mut figures);
+        count_reads(&trial.missing_writes(run, outline), unread, &mut counts);
     }
-    count_failovers(trial, run, &incidents, &mut figures);
-    count_missed_crashes(trial, run, &mut figures);
+    count_failovers(trial, run, &incidents, &mut counts);
+    count_missed_crashes(trial, run, &mut counts);
     for violation in verdicts.iter().filter_map(Verdict::violation).filter(|it| it.check == ASSERTIONS) {
-        if let Some(rule) = ViolationDetails::of(violation, &run.figures).rule {
-            Topic::Assertion.claim(&rule, &mut figures).add(Finding::Violated, trial.own_seed().0, "");
+        if let Some(rule) = &violation.details.rule {
+            Topic::Assertion.claim(rule, &mut counts).add(Finding::Violated, trial.own_seed().0, "");
         }
     }
     for weakness in &trial.setup.written.weaknesses {
-        Coverage::new(WARNED, 0, 1).add_to(weakness, &mut figures);
+        Coverage::new(WARNED, 0, 1).add_to(weakness, &mut counts);
     }
-    count_services(trial, judged, &mut figures);
-    let is_off = |it: Evidence<'_>| it.topic == Topic::Assertion && !trial.is_enabled(ASSERTIONS);
-    judged
-        .run
-        .figures
-        .retain(|it| Evidence::of(&it.name).is_none_or(|it| it.finding != Finding::Moment && !is_off(it)));
-    judged.run.figures.append(&mut figures);
-    for figure in judged.run.figures.iter_mut().filter(|_| is_accepted || judged.expected_loss.is_some()) {
-        if let Some(lack) = Evidence::of(&figure.name).filter(|it| it.finding == Finding::Lacking) {
-            figure.name = Key::Evidence(Evidence { finding: Finding::Exempt, ..lack }).name();
-        }
+    count_services(trial, judged, &mut counts);
+    let own = &mut judged.run.counts;
+    own.evidence.retain(|(it, _)| it.topic != Topic::Assertion || trial.is_enabled(ASSERTIONS));
+    own.add(&counts);
+    if is_accepted || judged.expected_loss.is_some() {
+        own.evidence
+            .iter_mut()
+            .filter(|(it, _)| it.finding == Finding::Lacking)
+            .for_each(|(it, _)| it.finding = Finding::Exempt);
     }
 }
 
@@ -77,29 +74,28 @@ fn failure_of(checks: &[&str], verdicts: &[Verdict]) -> Option<Finding> {
 }
 
 /// Replaces the counts of services with evidence. The verdicts say what it means that a member is not ready.
-fn count_services(trial: &Trial, judged: &mut JudgedRun, figures: &mut Vec<Figure>) {
+fn count_services(trial: &Trial, judged: &mut JudgedRun, counts: &mut Counts) {
     let failure = failure_of(&SERVICE_CHECKS, &judged.verdicts);
     let is_claimed = trial.is_enabled(SERVICE_CHECKS[0]);
-    judged.run.figures.retain(|figure| {
-        let Key::Cases { check, of: of @ (SERVICE_MEMBERS | SERVICE_JOBS), counted } = figure.key() else {
-            return true;
-        };
-        let (mut claim, count) = (Topic::Service.claim(check, figures), figure.value as usize);
+    let of_services =
+        |(_, cases): &mut (String, Coverage)| [SERVICE_MEMBERS, SERVICE_JOBS].contains(&cases.of);
+    for (service, Coverage { of, judged, excused, .. }) in judged.run.counts.cases.extract_if(.., of_services)
+    {
+        let mut claim = Topic::Service.claim(&service, counts);
         let others = if of == SERVICE_JOBS { "jobs not finished" } else { "members not ready at the end" };
-        match (counted, failure) {
-            (Counted::Judged, _) => claim.judged(count, of),
-            (Counted::Excused, Some(failure)) => claim.add(failure, trial.own_seed().0, ""),
-            (Counted::Excused, None) if is_claimed => claim.lacking(count, others),
-            (Counted::Excused, None) => claim.exempt(count, others),
+        claim.judged(judged as usize, of);
+        match failure.filter(|_| excused > 0) {
+            Some(failure) => claim.add(failure, trial.own_seed().0, ""),
+            None if is_claimed => claim.lacking(excused as usize, others),
+            None => claim.exempt(excused as usize, others),
         };
-        false
-    });
+    }
 }
 
 /// Whether monitors have counted cases in a run that no other check has seen yet.
 pub(super) fn has_monitors(run: &FinishedRun) -> bool {
     let of_kernel = [Coverage::NEMESIS, stormglass_plan::change::CHECK];
-    run.figures.iter().any(|it| matches!(it.key(), Key::Cases { check, .. } if !of_kernel.contains(&check)))
+    run.counts.cases.iter().any(|(check, _)| !of_kernel.contains(&&check[..]))
 }
 
 /// `None` unless the scenario claims that writes are kept, and reads are evidence for that.
@@ -117,7 +113,7 @@ fn meaning_of_unread_keys(trial: &Trial, judged: &JudgedRun) -> Option<Finding> 
 }
 
 /// Counts how often another node became the leader after the first incident.
-fn count_failovers(trial: &Trial, run: &FinishedRun, incidents: &[Incident], figures: &mut Vec<Figure>) {
+fn count_failovers(trial: &Trial, run: &FinishedRun, incidents: &[Incident], counts: &mut Counts) {
     let leaders = Vec::from_iter(run.leadership.iter().filter_map(|it| match it.what {
         LeadershipChange::BecameLeader(node) => Some((it.at, node)),
         LeadershipChange::SuspectedLoss(_) => None,
@@ -125,18 +121,18 @@ fn count_failovers(trial: &Trial, run: &FinishedRun, incidents: &[Incident], fig
     if !leaders.is_empty() && trial.plan.cluster.nodes().len() > 1 {
         let is_disturbed = |at| incidents.first().is_some_and(|it| it.span.start <= at);
         let moves = leaders.windows(2).filter(|pair| pair[0].1 != pair[1].1 && is_disturbed(pair[1].0));
-        Topic::Failover.claim(FAILOVER, figures).judged(moves.count(), "changes of the leader");
+        Topic::Failover.claim(FAILOVER, counts).judged(moves.count(), "changes of the leader");
     }
 }
 
 /// A crash that waits for a point has a target, also if that point never comes.
-fn count_missed_crashes(trial: &Trial, run: &FinishedRun, figures: &mut Vec<Figure>) {
+fn count_missed_crashes(trial: &Trial, run: &FinishedRun, counts: &mut Counts) {
     for injected in run.injected_faults.iter().filter(|it| !it.on.is_empty() && trial.setup.is_drill) {
         let fault = &trial.plan.faults[injected.fault];
         if let (Some(index), OpenKind::Crash | OpenKind::CrashAtPoint | OpenKind::CrashInRecovery) =
             (fault.timed(), fault.inject.kind())
         {
-            Topic::Fault.claim(&format!("fault[{index}]"), figures).judged_or(
+            Topic::Fault.claim(&format!("fault[{index}]"), counts).judged_or(
                 injected.effect.downs as usize,
                 "crashes",
                 "crashes that never came",

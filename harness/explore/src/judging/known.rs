@@ -5,19 +5,16 @@
 
 use std::cell::LazyCell;
 
+use stormglass_core::counts::Counts;
 use stormglass_core::coverage::Coverage;
-use stormglass_core::figure::Figure;
 use stormglass_core::id::Address;
 use stormglass_core::sorted::{SortedMap, SortedSet};
 use stormglass_core::time::{Duration, Time};
-use stormglass_core::trace::Kind;
+use stormglass_core::trace::{Details, Kind};
 use stormglass_core::verdict::{Verdict, Violation};
 use stormglass_plan::engine::Tracing;
 use stormglass_plan::hazard::Hazard;
-use stormglass_plan::internal::ViolationDetails;
 use stormglass_plan::probe::Probe;
-use stormglass_subject::Detail;
-use stormglass_subject::internal::detail;
 
 use super::needs::{GentlerRuns, Symptom};
 use crate::identity::{Identity, accused};
@@ -34,12 +31,12 @@ type Line = (Time, Option<Address>, String);
 const AFTER_A_KNOWN_ONE: &str =
     "A known failure has violated this check before. A saved plan lists none, so it shows that one first.";
 
-/// Removes the known violations, and counts them in `figures`. Of the others, a run of programs keeps the first of each kind.
-pub(crate) fn remove(trial: &Trial, verdicts: &mut Vec<Verdict>, figures: &mut Vec<Figure>) {
-    let known = explanations(trial, verdicts, figures);
+/// Removes the known violations, and counts them. Of the others, a run of programs keeps the first of each kind.
+pub(crate) fn remove(trial: &Trial, verdicts: &mut Vec<Verdict>, counts: &mut Counts) {
+    let known = explanations(trial, verdicts);
     for (index, entry) in trial.setup.known.iter().enumerate() {
         let is_shown = known.contains(&Some(index));
-        Coverage::new(KNOWN, u64::from(!is_shown), u64::from(is_shown)).add_to(&entry.label, figures);
+        Coverage::new(KNOWN, u64::from(!is_shown), u64::from(is_shown)).add_to(&entry.label, counts);
     }
     let (mut excused, mut violated) = (SortedSet::new(), SortedSet::new());
     let mut known = known.into_iter();
@@ -52,7 +49,7 @@ pub(crate) fn remove(trial: &Trial, verdicts: &mut Vec<Verdict>, figures: &mut V
             violation
                 .evidence
                 .extend(excused.contains(&violation.check).then(|| AFTER_A_KNOWN_ONE.to_owned()));
-            violated.insert(Identity::of(violation, figures)) || !trial.system.facts().has_operating_system
+            violated.insert(Identity::of(violation)) || !trial.system.facts().has_operating_system
         }
         (None, _) => true,
     });
@@ -65,7 +62,7 @@ pub(crate) fn comes_first(trial: &Trial, check: &str) -> bool {
             let judged = trial.run_and_judge(Probe::default());
             let mut verdicts = judged.verdicts;
             verdicts.retain(|verdict| verdict.violation().is_some_and(|it| it.check == check));
-            explanations(trial, &verdicts, &judged.run.figures).first().is_some_and(Option::is_some)
+            explanations(trial, &verdicts).first().is_some_and(Option::is_some)
         })
         .unwrap_or(false)
 }
@@ -75,15 +72,15 @@ pub(crate) fn is_listed(trial: &Trial, check: &str) -> bool {
 }
 
 /// For each verdict, the index of the first known failure that matches it. A log line explains only the next violation of a check on its node.
-fn explanations(trial: &Trial, verdicts: &[Verdict], figures: &[Figure]) -> Vec<Option<usize>> {
+fn explanations(trial: &Trial, verdicts: &[Verdict]) -> Vec<Option<usize>> {
     let log = LazyCell::new(|| log_of(trial));
     // The time of the last violation of each check on the same nodes.
     let mut last = SortedMap::new();
     let mut gentler = GentlerRuns::default();
     let explanation = |(index, verdict): (usize, &Verdict)| {
         let violation = verdict.violation().filter(|it| is_listed(trial, &it.check))?;
-        let details = ViolationDetails::of(violation, figures);
-        let nodes = accused(violation, &details);
+        let details = &*violation.details;
+        let nodes = accused(violation);
         let previous = last.insert((violation.check.clone(), nodes.clone()), violation.at).flatten();
         let counts = |&&(at, host, _): &&Line| {
             violation.at.is_none_or(|end| at <= end && end <= at + RECENT)
@@ -92,18 +89,15 @@ fn explanations(trial: &Trial, verdicts: &[Verdict], figures: &[Figure]) -> Vec<
         };
         // Lines of one moment can violate a check twice. The second of them, and all after it, belong to the next violation.
         let is_next = |it: &&Violation| (&it.check, it.at) == (&violation.check, violation.at);
-        let next = verdicts[index + 1..].iter().filter_map(Verdict::violation).filter(is_next);
-        let mut next = next.map(|it| (it, ViolationDetails::of(it, figures)));
-        let next_line =
-            next.find(|(it, details)| accused(it, details) == nodes).and_then(|(_, it)| it.log_line);
-        let is_before_next =
-            |(at, _, line): &&Line| Some(*at) != violation.at || Some(line) != next_line.as_ref();
+        let mut next = verdicts[index + 1..].iter().filter_map(Verdict::violation).filter(is_next);
+        let next_line = next.find(|it| accused(it) == nodes).and_then(|it| it.details.log_line.as_ref());
+        let is_before_next = |(at, _, line): &&Line| Some(*at) != violation.at || Some(line) != next_line;
         // A pattern can call nodes by their ids, or by their names as a story does.
         let named = trial.host_names().verdict(verdict);
         let forms = || [violation].into_iter().chain(named.violation());
         let message =
             || forms().flat_map(|it| [&it.summary].into_iter().chain(&it.evidence)).flat_map(|it| it.lines());
-        let needs = LazyCell::new(|| gentler.needs(trial, &Symptom::of(verdict, figures)).hazards);
+        let needs = LazyCell::new(|| gentler.needs(trial, &Symptom::of(verdict)).hazards);
         let is_needed =
             |it: &Hazard| needs.contains(it) || *it == Hazard::EverydayFaults && !needs.is_empty();
         trial.setup.known.iter().position(|known| {
@@ -131,8 +125,8 @@ fn log_of(trial: &Trial) -> Vec<Line> {
     let trial =
         &Trial { setup: crate::prepare::Setup { logs: None, ..trial.setup.clone() }, ..trial.clone() };
     let (_, records, _) = run::run(trial, Tracing::Overview, Probe::default());
-    let lines = records.events.iter().filter_map(|record| match detail(&*trial.setup.subject, record) {
-        Detail::Output(line) => Some((record.at, record.address, line.to_owned())),
+    let lines = records.events.iter().filter_map(|record| match &record.details {
+        Details::Output(line) => Some((record.at, record.address, line.to_string())),
         _ => (record.kind == Kind::Log).then(|| (record.at, record.address, record.text.clone())),
     });
     lines.collect()

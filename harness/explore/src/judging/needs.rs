@@ -5,16 +5,14 @@
 
 use std::sync::Arc;
 
-use stormglass_core::figure::Figure;
-use stormglass_core::verdict::{Verdict, Violation};
+use stormglass_core::verdict::Verdict;
+use stormglass_plan::diagnosis::Needs;
 use stormglass_plan::hazard::Hazard;
-use stormglass_plan::internal::{Needs, ViolationDetails};
 use stormglass_plan::kind::OpenKind;
 use stormglass_plan::plan::OpenPlan;
 use stormglass_plan::probe::Probe;
 
 use crate::identity::Identity;
-use crate::names::PANIC;
 use crate::prepare::Trial;
 use crate::prepare::gentler::{Assumption, loses_power};
 use crate::run::panics::catch_panic;
@@ -35,13 +33,13 @@ pub(crate) enum Symptom {
 }
 
 impl Symptom {
-    pub(crate) fn of(verdict: &Verdict, figures: &[Figure]) -> Symptom {
+    pub(crate) fn of(verdict: &Verdict) -> Symptom {
         let Some(violation) = verdict.violation() else {
             return Symptom::Undecided(verdict.check().to_owned());
         };
-        let details = ViolationDetails::of(violation, figures);
+        let details = &*violation.details;
         match violation.operations.is_empty() || details.rule.is_some() {
-            true => Symptom::Violation(Identity::new(violation, details)),
+            true => Symptom::Violation(Identity::of(violation)),
             false => Symptom::WrongHistory(violation.check.clone()),
         }
     }
@@ -120,10 +118,9 @@ impl GentlerRuns {
 
 fn symptoms(trial: &Trial) -> Vec<Symptom> {
     match catch_panic(|| trial.run_and_judge(Probe::default())) {
-        Ok(judged) => judged.verdicts.iter().map(|it| Symptom::of(it, &judged.run.figures)).collect(),
+        Ok(judged) => judged.verdicts.iter().map(Symptom::of).collect(),
         Err(panic) => {
-            let details = ViolationDetails::of_panic(panic.location);
-            vec![Symptom::Violation(Identity::new(&Violation::new(PANIC, panic.text), details))]
+            vec![Symptom::Violation(Identity::of_panic(&panic.text, panic.location))]
         }
     }
 }

@@ -25,7 +25,7 @@ pub(super) fn add_warnings(trial: &Trial, run: &mut FinishedRun, outline: &Outli
         "the race was NOT CHECKED: no thread has reached the `place` of `preempt`, which moves with the code; run the storm".to_owned()
     });
     let warnings = ignored.chain(misplaced).chain(unanswered_end(trial, run, outline));
-    warnings.for_each(|text| Coverage::new(WARNED, 0, 1).add_to(&text, &mut run.figures));
+    warnings.for_each(|text| Coverage::new(WARNED, 0, 1).add_to(&text, &mut run.counts));
 }
 
 /// A minimized plan ends with the operation that has shown its failure. A program that has only become slower does not answer that in time.

@@ -1,7 +1,7 @@
 //! A fault that a scenario writes must happen, or the report must say that it did not.
 
+use stormglass_core::counts::Counts;
 use stormglass_core::coverage::Coverage;
-use stormglass_core::figure::Figure;
 use stormglass_core::sorted::SortedMap;
 use stormglass_plan::engine::InjectedFault;
 use stormglass_plan::internal::script::is_tried;
@@ -11,7 +11,7 @@ use stormglass_plan::plan::OpenPlan;
 use crate::report::TARGETS;
 
 /// Counts for each written fault the members that it hit, and as excused those that the budget spared.
-pub(crate) fn count_targets(plan: &OpenPlan, injected: &[InjectedFault], figures: &mut Vec<Figure>) {
+pub(crate) fn count_targets(plan: &OpenPlan, injected: &[InjectedFault], counts: &mut Counts) {
     let none = Coverage::new(TARGETS, 0, 0);
     let mut targets: SortedMap<u64, Coverage> =
         plan.faults.iter().filter(|it| !is_tried(it.id)).filter_map(|it| Some((it.timed()?, none))).collect();
@@ -29,7 +29,7 @@ pub(crate) fn count_targets(plan: &OpenPlan, injected: &[InjectedFault], figures
         counts.judged += (injected.on.len() as u64).max(injected.effect.dropped.min(1));
         counts.excused += injected.effect.spared;
     }
-    for (index, counts) in targets {
-        counts.add_to(&format!("fault[{index}]"), figures);
+    for (index, cases) in targets {
+        cases.add_to(&format!("fault[{index}]"), counts);
     }
 }

@@ -5,12 +5,9 @@ use std::sync::atomic::{AtomicUsize, Ordering};
 use std::thread;
 
 use stormglass_availability::LeadershipChange;
-use stormglass_core::coverage::Counted;
-use stormglass_core::figure::Key;
 use stormglass_core::time::Time;
 use stormglass_core::verdict::{Verdict, Violation};
 use stormglass_plan::engine::InjectedFault;
-use stormglass_plan::internal::ViolationDetails;
 use stormglass_plan::internal::points::Reached;
 use stormglass_subject::Simulation;
 use stormglass_threads::outside::thread_builder;
@@ -142,23 +139,20 @@ fn run(ground: &Ground, trial: &Trial, copies: &mut Copies) -> Outcome {
                 .iter()
                 .filter(|it| it.violation().is_some_and(|it| counts(&it.check) && !is_unfair(it)));
             let violated = violated.min_by_key(|it| it.check() != check);
-            outcome.symptom = violated.map(|it| Symptom::of(it, &run.figures));
+            outcome.symptom = violated.map(Symptom::of);
             let violated_at = violated.and_then(|it| it.violation()?.at);
             outcome.ended = outcome.ended.max(violated_at.unwrap_or_default());
             let is_open = |it: &Verdict| {
                 [check, PANIC, HANG, "limits"].contains(&it.check()) && !it.violation().is_some_and(is_unfair)
             };
             outcome.facts.extend((!verdicts.iter().any(is_open)).then_some(Fact::Decided));
-            let has_judged = run.figures.iter().any(|it| {
-                matches!(it.key(), Key::Cases { check: own, counted: Counted::Judged, .. } if own == check)
-                    && it.value > 0.0
-            });
+            let has_judged = run.counts.cases_of(check).any(|cases| cases.judged > 0);
             outcome.facts.extend(has_judged.then_some(Fact::Judged));
             let has_resumed = resumes(&run.injected_faults, &outline, violated_at);
             outcome.facts.extend(has_resumed.then_some(Fact::Resumes));
         }
         Err(Panic { text, location }) => {
-            let identity = Identity::new(&Violation::new(PANIC, text), ViolationDetails::of_panic(location));
+            let identity = Identity::of_panic(&text, location);
             outcome.symptom = counts(PANIC).then_some(Symptom::Violation(identity));
         }
     }

@@ -2,10 +2,10 @@
 
 use std::sync::Arc;
 
+use stormglass_core::counts::Counts;
 use stormglass_core::facts::Facts;
-use stormglass_core::figure::Figure;
 use stormglass_core::random::Seed;
-use stormglass_core::reach::Reach;
+use stormglass_core::reach::Subject;
 use stormglass_plan::configure::Configuration;
 use stormglass_plan::problem::Problem;
 use stormglass_plan::scenario::OpenScenario;
@@ -89,12 +89,10 @@ impl DrawnModes {
     }
 
     /// Each mode is a condition, so a sweep counts its seeds, and names those that none has drawn.
-    pub(crate) fn figures(&self) -> Vec<Figure> {
-        let mut reach = Reach::default();
-        self.all.iter().for_each(|name| {
-            reach.sometimes(&format!("the mode {name} is drawn"), self.drawn.contains(name));
-        });
-        reach.figures()
+    pub(crate) fn add_to(&self, counts: &mut Counts) {
+        let condition =
+            |name| (Subject::Condition, format!("the mode {name} is drawn"), self.drawn.contains(name));
+        counts.reached.extend(self.all.iter().map(condition));
     }
 
     pub(super) fn add_to_page(&self, page: String) -> String {

@@ -3,8 +3,8 @@
 use std::collections::VecDeque;
 use std::sync::{Arc, Mutex, PoisonError};
 
-use stormglass_core::figure::Figure;
 use stormglass_core::random::Seed;
+use stormglass_plan::diagnosis::BeyondPromise;
 use stormglass_plan::hazard::Hazard;
 use stormglass_plan::plan::OpenPlan;
 use stormglass_plan::scenario::OpenScenario;
@@ -35,8 +35,8 @@ pub(crate) enum Counted {
     Drawn,
     /// A gentler run, which fails too.
     Gentler(Arc<OpenPlan>),
-    /// The gentler run passes. `figure` describes the failure of the `drawn` one.
-    Beyond { gentler: Arc<OpenPlan>, drawn: Arc<Report>, figure: Figure },
+    /// The gentler run passes. `failure` is that of the `drawn` one, with its kind.
+    Beyond { gentler: Arc<OpenPlan>, drawn: Arc<Report>, failure: Box<(String, BeyondPromise)> },
 }
 
 /// Saves the search when a seed runs again: for its audit, its timeline, or its page.

@@ -5,7 +5,6 @@
 
 use std::sync::Arc;
 
-use stormglass_core::figure::{Figure, Key};
 use stormglass_core::numbered::sort_by;
 use stormglass_core::random::Seed;
 use stormglass_core::time::{Duration, Time};
@@ -90,8 +89,7 @@ impl Prepared {
         if let Some(start) = start.filter(|&start| is_open && start > scenario.phases.warm_up * 3 / 2) {
             measured.phases.warm_up = Duration::from_secs((start.as_millis() * 5 / 4).div_ceil(1_000));
         }
-        let wait = |figure: &Figure| if let Key::Wait(limit) = figure.key() { Some(limit) } else { None };
-        with_timers(&measured, run.iter().flat_map(|run| &run.figures).filter_map(wait).collect())
+        with_timers(&measured, run.iter().flat_map(|run| run.counts.inside.waits.iter().copied()).collect())
     }
 }
 

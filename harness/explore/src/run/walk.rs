@@ -125,7 +125,16 @@ impl Walker {
         self.last = self.simulation.take_records();
         if let Some(text) = self.panic.clone() {
             let (at, id) = (self.simulation.now(), CausalId::from_u64(0));
-            self.last.push(Record { at, address: None, peer: None, kind: Kind::Log, id, cause: id, text });
+            self.last.push(Record {
+                at,
+                address: None,
+                peer: None,
+                kind: Kind::Log,
+                id,
+                cause: id,
+                text,
+                details: Default::default(),
+            });
         } else if !self.copies.is_empty() && self.events >= self.copied_at + self.stride {
             self.keep_copy();
             if self.copies.len() > self.capacity {

@@ -2,7 +2,6 @@
 
 use std::sync::Arc;
 
-use stormglass_core::figure::Figure;
 use stormglass_core::numbered::sort_by_key;
 use stormglass_core::random::mix;
 use stormglass_core::sorted::{SortedMap, SortedSet};
@@ -10,12 +9,11 @@ use stormglass_core::time::Duration;
 use stormglass_plan::engine::Tracing;
 use stormglass_plan::plan::Timeline;
 
-use super::counts::{Level, SearchCounts};
-use super::is_remarkable;
 use crate::explain::audit::run_catching_panics;
 use crate::explain::settling::is_timeless;
 use crate::prepare::search::{Address, Outcome, Round};
 use crate::prepare::{PlanSource, Prepared, Trial, Watch};
+use crate::report::{Level, Remarks, SearchCounts};
 
 /// Of real programs, tries share a copy of the calm run if their points lie within this time.
 const SHARED: Duration = Duration::from_millis(250);
@@ -71,7 +69,7 @@ impl Round {
     }
 
     /// Runs a try, unless it has run. If it has passed, returns what the sweep must mention.
-    pub(super) fn passed(&self, case: &Prepared, address: Address) -> Option<Vec<Figure>> {
+    pub(super) fn passed(&self, case: &Prepared, address: Address) -> Option<Remarks> {
         match address.first.filter(|&first| first < self.first_level && address.second.is_none()) {
             Some(first) => self.outcome(case, first).passed.clone(),
             None => self.run(case, address).passed,
@@ -118,7 +116,7 @@ impl Round {
         let mut classes = watch.take_classes();
         classes.retain(|new| self.classes.iter().all(|known| known.key != new.key));
         classes.iter_mut().for_each(|class| class.sightings.truncate(2));
-        Outcome { passed: Some(report.figures.into_iter().filter(is_remarkable).collect()), classes }
+        Outcome { passed: Some(Remarks::of(&report)), classes }
     }
 
     /// A new class counts once for each recipe that leads to it. Those to which the fewest tries lead come first.

@@ -1,7 +1,7 @@
 //! What [`ExternalWorld`](crate::ExternalWorld) needs: it processes events one by one, in an order that an engine determines.
 
 use stormglass_core::context::Effect;
-use stormglass_core::internal::event;
+
 use stormglass_core::random::CausalId;
 use stormglass_core::system::System;
 use stormglass_core::time::Time;
@@ -99,7 +99,7 @@ impl<S: System> World<S> {
     pub(crate) fn add_record(&mut self, record: Record) {
         let at = record.at.max(self.now());
         if let Some(trace) = &mut self.trace {
-            trace.push(event::Event::restored(Record { at, ..record }));
+            trace.push(Record { at, ..record });
         }
     }
 

@@ -5,10 +5,10 @@
 
 use stormglass_core::behaviours::Behaviours;
 use stormglass_core::disk::{DiskFault, DiskFaultKind};
-use stormglass_core::internal::event::Note;
 use stormglass_core::random::{CausalId, Draws, Purpose};
 use stormglass_core::time::Time;
 use stormglass_core::trace::Kind;
+use stormglass_core::trace::Note;
 use stormglass_plan::fault::{BitRot, MisdirectedWrite, OpenFault, ReadError, Target};
 use stormglass_plan::internal::script::{SCRIPTED, block_of};
 use stormglass_plan::kind::Family;

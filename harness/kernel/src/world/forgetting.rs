@@ -1,10 +1,10 @@
 //! The fault `forget`: which connections it takes, and what becomes of their packets.
 
-use stormglass_core::internal::event::DropReason;
 use stormglass_core::internal::network::Flow;
 use stormglass_core::random::CausalId;
 use stormglass_core::sorted::SortedMap;
 use stormglass_core::system::System;
+use stormglass_core::trace::DropReason;
 use stormglass_plan::fault::Forget;
 
 use super::World;

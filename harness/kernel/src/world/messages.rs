@@ -1,10 +1,10 @@
 //! Messages from the sender to the schedule, where they wait for their arrival.
 
 use stormglass_core::id::Address;
-use stormglass_core::internal::event::DropReason;
 use stormglass_core::random::CausalId;
 use stormglass_core::system::System;
 use stormglass_core::time::Duration;
+use stormglass_core::trace::DropReason;
 use stormglass_core::trace::Kind;
 use stormglass_plan::fault::{Hold, OpenFault, Release};
 

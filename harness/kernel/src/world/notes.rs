@@ -2,10 +2,9 @@
 
 use stormglass_core::disk::{Disk, SyncId, WriteMark};
 use stormglass_core::id::Address;
-use stormglass_core::internal::event::{DropReason, Event, Note};
 use stormglass_core::random::CausalId;
 use stormglass_core::system::Role;
-use stormglass_core::trace::{Kind, Record};
+use stormglass_core::trace::{DropReason, Kind, Note, Record};
 
 use super::control::{Control, Parts};
 use crate::disk_notes::{self, DiskNotes};
@@ -17,7 +16,7 @@ impl dyn Control + '_ {
     /// Adds a note that belongs to no host. `note` runs only if there is a trace.
     pub(super) fn note(&mut self, kind: Kind, id: CausalId, note: &mut dyn FnMut(&mut Self) -> Note) {
         if self.parts().trace.is_some() {
-            let event = Event::noting(self.blank(None, kind, [id, id]), note(self));
+            let event = self.blank(None, kind, [id, id]).noting(note(self));
             self.add(event);
         }
     }
@@ -25,21 +24,20 @@ impl dyn Control + '_ {
     /// Adds a note of a host with its id and its cause, if there is a trace.
     pub(super) fn note_on(&mut self, host: u32, kind: Kind, ids: [CausalId; 2], note: Note) {
         if self.parts().trace.is_some() {
-            self.add(Event::noting(self.blank(Some(host), kind, ids), note));
+            self.add(self.blank(Some(host), kind, ids).noting(note));
         }
     }
 
     pub(super) fn note_drop(&mut self, from: Address, to: u32, ids: [CausalId; 2], reason: DropReason) {
         let record = self.blank(Some(to), Kind::Drop, ids);
-        self.add(Event::noting(
-            Record { address: Some(from), peer: record.address, ..record },
-            Note::Dropped(reason),
-        ));
+        self.add(
+            Record { address: Some(from), peer: record.address, ..record }.noting(Note::Dropped(reason)),
+        );
     }
 
     /// Adds a step of the operator, or the beginning of a quiet time.
     pub(super) fn announce(&mut self, id: CausalId, text: &str) {
-        self.add(Event::plain(Record { text: text.to_owned(), ..self.blank(None, Kind::Phase, [id, id]) }));
+        self.add(Record { text: text.to_owned(), ..self.blank(None, Kind::Phase, [id, id]) });
     }
 
     /// A trace begins in the middle of a run.
@@ -100,7 +98,7 @@ impl dyn Control + '_ {
     pub(super) fn note_stuck(&mut self, host: u32, lines: Vec<String>) {
         for line in lines {
             let id = CausalId::from_u64(0);
-            let record = Event::noting(self.blank(Some(host), Kind::Log, [id, id]), Note::StuckThread(line));
+            let record = self.blank(Some(host), Kind::Log, [id, id]).noting(Note::StuckThread(line));
             self.parts().trace.into_iter().for_each(|trace| trace.push_last(record.clone()));
         }
     }
@@ -110,7 +108,7 @@ impl dyn Control + '_ {
         Some((trace?.disks.entry(host).or_default(), hosts.disk(host as usize)))
     }
 
-    fn add(&mut self, event: Event) {
+    fn add(&mut self, event: Record) {
         if let Some(trace) = self.parts().trace {
             trace.push(event);
         }
@@ -118,6 +116,15 @@ impl dyn Control + '_ {
 
     fn blank(&self, host: Option<u32>, kind: Kind, [id, cause]: [CausalId; 2]) -> Record {
         let address = host.map(|host| self.plan().cluster.address_at(host as usize));
-        Record { at: self.now(), address, peer: None, kind, id, cause, text: String::new() }
+        Record {
+            at: self.now(),
+            address,
+            peer: None,
+            kind,
+            id,
+            cause,
+            text: String::new(),
+            details: Default::default(),
+        }
     }
 }

@@ -2,12 +2,11 @@
 
 use stormglass_core::context::Effect;
 use stormglass_core::id::Address;
-use stormglass_core::internal::event::{Details, DropReason, Event, Note, Traced};
 use stormglass_core::milestone::Milestone;
 use stormglass_core::monitor::View;
 use stormglass_core::random::CausalId;
 use stormglass_core::system::System;
-use stormglass_core::trace::{Kind, Record};
+use stormglass_core::trace::{Details, DropReason, Kind, Note, Record, Traced};
 use stormglass_threads::panics;
 
 use super::effects::{Numbering, Step};
@@ -19,13 +18,6 @@ use crate::trace_buffer::TraceBuffer;
 const FIRED_POINTS: u64 = 1 << 48;
 
 impl<S: System> World<S> {
-    /// As [`World::take_records`], with their details.
-    #[doc(hidden)]
-    pub fn take_events(&mut self) -> Vec<Event> {
-        self.record_unfinished_step();
-        self.trace.as_deref_mut().map(TraceBuffer::take_events).unwrap_or_default()
-    }
-
     /// Ends the trace, and discards the records that were not taken.
     pub fn stop_trace(&mut self) {
         self.trace = None;
@@ -72,7 +64,7 @@ impl<S: System> World<S> {
     fn record_traced(&mut self, details: Option<Details>, record: &dyn Fn(&World<S>) -> Record) {
         let record = record(self);
         if let Some(trace) = &mut self.trace {
-            trace.push(Event { record, details: details.unwrap_or(Details::None) });
+            trace.push(Record { details: details.unwrap_or_default(), ..record });
         }
     }
 
@@ -200,11 +192,29 @@ impl<S: System> World<S> {
         cause: CausalId,
         text: String,
     ) -> Record {
-        Record { at: self.now(), address: Some(self.address(host)), peer: None, kind, id, cause, text }
+        Record {
+            at: self.now(),
+            address: Some(self.address(host)),
+            peer: None,
+            kind,
+            id,
+            cause,
+            text,
+            details: Details::None,
+        }
     }
 
     /// A record that belongs to no host.
     pub(super) fn general_record(&self, kind: Kind, id: CausalId, text: String) -> Record {
-        Record { at: self.now(), address: None, peer: None, kind, id, cause: id, text }
+        Record {
+            at: self.now(),
+            address: None,
+            peer: None,
+            kind,
+            id,
+            cause: id,
+            text,
+            details: Details::None,
+        }
     }
 }

@@ -8,9 +8,9 @@
 use stormglass_core::context::Context;
 use stormglass_core::disk::SyncId;
 use stormglass_core::id::Address;
-use stormglass_core::internal::event::{DropReason, Traced};
 use stormglass_core::random::CausalId;
 use stormglass_core::system::{Client as _, Node as _, System};
+use stormglass_core::trace::{DropReason, Traced};
 use stormglass_core::trace::{Kind, Record};
 use stormglass_plan::trigger::NodeEvent;
 use stormglass_threads::panics;

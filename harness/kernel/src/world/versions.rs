@@ -3,10 +3,10 @@
 use stormglass_core::change::{Order, Progress};
 use stormglass_core::disk::CrashLoss;
 use stormglass_core::id::NodeId;
-use stormglass_core::internal::event::Note;
 use stormglass_core::random::{CausalId, Draws, Purpose};
 use stormglass_core::system::{Node as _, System};
 use stormglass_core::trace::Kind;
+use stormglass_core::trace::Note;
 use stormglass_plan::change::DEFAULT_VERSION;
 
 use super::{Observation, World};

@@ -4,7 +4,6 @@ use std::sync::{Arc, Mutex};
 
 use crate::common::ms;
 use crate::storm::{probe, storm};
-use stormglass_core::internal::event::{Event, into_trace};
 use stormglass_core::trace::{Kind, Logs};
 use stormglass_kernel::{Kernel, MonitoredRun};
 use stormglass_plan::engine::{Engine as _, Tracing};
@@ -102,23 +101,9 @@ fn a_log_line_is_never_taken_for_a_note_of_the_kernel() {
             vec!["role: impostor".to_owned()]
         }
     }
-    let (mut run, mut events) =
-        (MonitoredRun::new(&probe(), &Arc::new(storm(4)), Tracing::Overview), Vec::new());
+    let mut run = MonitoredRun::new(&probe(), &Arc::new(storm(4)), Tracing::Overview);
     run.world_mut().record_logs(Arc::new(Impostor));
-    drop(run.finish_into(&mut events));
+    let mut events = run.finish().trace.unwrap().records;
     events.retain(|event| event.text == "role: impostor");
     assert!(!events.is_empty() && events.iter().all(|event| event.note().is_none()));
-}
-
-/// Other engines return only records, and their stories must not differ for that reason.
-#[test]
-fn the_notes_of_a_storm_are_restored_from_its_records() {
-    let (plan, mut events) = (Arc::new(storm(4)), Vec::new());
-    drop(MonitoredRun::new(&probe(), &plan, Tracing::On).finish_into(&mut events));
-    assert!(events.iter().any(Event::ends_fault));
-    for event in &events {
-        let restored = Event::restored(event.record.clone());
-        assert_eq!(restored.note().map(ToString::to_string), event.note().map(ToString::to_string));
-    }
-    assert_eq!(Some(into_trace(events)), Kernel.run(&probe(), &plan, Tracing::On).trace);
 }

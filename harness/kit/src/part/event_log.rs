@@ -3,6 +3,7 @@
 use std::collections::VecDeque;
 use std::fmt;
 
+use stormglass_core::counts::Counts;
 use stormglass_core::coverage::Coverage;
 use stormglass_core::history::Retractions;
 use stormglass_core::prelude::*;
@@ -131,6 +132,8 @@ where
     fn on_end(&mut self, at: Time, world: &dyn View<S>) -> Verdict {
         self.monitor.on_end(at, &members(|node| Some((self.find)(node)?.0), world))
     }
+
+    fn add_counts(&self, _: &mut Counts) {}
 
     fn figures(&self) -> Vec<Figure> {
         self.monitor.figures()

@@ -3,6 +3,7 @@
 use std::rc::Rc;
 
 use stormglass_core::clock::LocalClock;
+use stormglass_core::counts::Counts;
 use stormglass_core::coverage::Coverage;
 use stormglass_core::excuse::Disturbance;
 use stormglass_core::history::Retractions;
@@ -138,6 +139,10 @@ impl<S: System, F: Fn(&S::Event) -> bool + Clone + 'static> Monitor<S> for EachG
         let verdicts =
             self.copies.iter_mut().map(|(group, monitor)| monitor.on_end(at, &OneGroup { group, world }));
         verdicts.fold(Verdict::Ok, Verdict::and)
+    }
+
+    fn add_counts(&self, counts: &mut Counts) {
+        self.copies.iter().for_each(|(_, monitor)| monitor.add_counts(counts));
     }
 
     fn figures(&self) -> Vec<Figure> {

@@ -1,5 +1,6 @@
 //! One check for all groups of a system that run the same protocol.
 
+use stormglass_core::counts::Counts;
 use stormglass_core::coverage::Coverage;
 use stormglass_core::history::Retractions;
 use stormglass_core::prelude::*;
@@ -72,6 +73,10 @@ impl<S: System> Monitor<S> for Merged<S> {
 
     fn on_end(&mut self, at: Time, world: &dyn View<S>) -> Verdict {
         self.check(|monitor| monitor.on_end(at, world))
+    }
+
+    fn add_counts(&self, counts: &mut Counts) {
+        self.0.iter().for_each(|monitor| monitor.add_counts(counts));
     }
 
     fn figures(&self) -> Vec<Figure> {

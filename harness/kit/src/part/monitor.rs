@@ -3,6 +3,7 @@
 use std::marker::PhantomData;
 
 use stormglass_core::clock::LocalClock;
+use stormglass_core::counts::Counts;
 use stormglass_core::coverage::Coverage;
 use stormglass_core::excuse::Disturbance;
 use stormglass_core::history::Retractions;
@@ -240,6 +241,8 @@ impl<S: Embeds<P>, P: Part, T: PartMonitor<P>> Monitor<S> for Lifted<P, T> {
     fn figures(&self) -> Vec<Figure> {
         self.monitor.figures()
     }
+
+    fn add_counts(&self, _: &mut Counts) {}
 
     fn coverage(&self) -> Option<Coverage> {
         self.monitor.coverage()

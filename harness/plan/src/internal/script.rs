@@ -5,7 +5,6 @@
 
 use serde::{Deserialize, Serialize};
 use stormglass_core::disk::CrashLoss;
-use stormglass_core::figure::Key;
 use stormglass_core::id::Address;
 use stormglass_core::random::Ratio;
 use stormglass_core::time::Duration;
@@ -30,8 +29,6 @@ pub const SCRIPTED: u64 = 1 << 62;
 pub const TRIED: u64 = crate::plan::TIMED * 1_000_000;
 /// Without a script, the ids of tried faults follow those of all drawn ones.
 pub const SEARCHED: u64 = 900_000;
-/// A run has the figure with this key if its script has asked for each fault in a block.
-pub const HAS_BLOCK: Key<'_> = Key::Search("blocks");
 
 /// The block in which the search tries the fault with this id.
 #[must_use]

@@ -1,7 +1,5 @@
 //! A comparison for the terminal.
 
-use stormglass_explore::internal::HostNames;
-
 use super::Comparison;
 use super::tables::{self, Table};
 use crate::table::filled_columns;
@@ -47,7 +45,7 @@ impl Comparison {
         for variant in &self.variants {
             parts.extend(variant.warning().map(|warning| format!("warning: {}: {warning}", variant.label)));
             for (report, replay) in variant.failures() {
-                let verdict = HostNames::of(report).verdict(&report.verdict);
+                let verdict = report.host_names.verdict(&report.verdict);
                 parts.push(format!("{}: {verdict}\n replay   {replay}", variant.label));
             }
         }

@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use serde::Serialize;
 use serde_json::{Value, json};
 use stormglass_plan::effect::Effects;
-use stormglass_plan::internal::{Diagnosis, script};
+use stormglass_plan::internal::script;
 use stormglass_plan::kind::Kind;
 use stormglass_story::internal::{BeyondGroup, Claims};
 
@@ -50,11 +50,7 @@ pub fn json_lines_with(results: &[ScenarioResult<'_>], surveys: &[Option<Surveye
                 .into_iter()
                 .chain(result.has_unchecked_alerts().then_some("alerts"))
                 .collect(),
-            summary: Summary {
-                figures: result.tally.figures.measurements(),
-                effects,
-                ..Summary::of(result.tally)
-            },
+            summary: Summary { totals: Default::default(), effects, ..Summary::of(result.tally) },
             more_effects,
             measures: is_measured.then(|| figures_json::figures(&result.tally.common_figures)),
             distributions: is_measured.then(|| figures_json::distributions(result.tally)),
@@ -66,7 +62,7 @@ pub fn json_lines_with(results: &[ScenarioResult<'_>], surveys: &[Option<Surveye
             search: result.tally.searched(),
             never_reached: reached.never(),
             reached,
-            code: serde_json::to_value(result.tally.figures.code()).ok().filter(|code| *code != json!([])),
+            code: serde_json::to_value(result.tally.totals.code()).ok().filter(|code| *code != json!([])),
             virtual_seconds: result.tally.virtual_time.as_millis() as f64 / 1_000.0,
             failures: result.counted().map(|it| failure(result, it)).collect(),
             beyond_promise: result
@@ -147,14 +143,14 @@ struct Line<'r> {
 #[derive(Serialize)]
 struct Beyond<'r> {
     #[serde(flatten)]
-    group: BeyondGroup<'r>,
+    group: &'r BeyondGroup,
     replay: Option<&'r str>,
 }
 
 fn failure(result: &ScenarioResult<'_>, failure: &ReportedFailure<'_>) -> Value {
     let group = result.tally.failure_groups.groups().iter().find(|it| it.first.seed == failure.seed);
     let (needs, known) =
-        group.and_then(|it| Diagnosis::of(&it.first.figures)).map(|it| (it.needs, it.known)).unzip();
+        group.and_then(|it| it.first.diagnosis.clone()).map(|it| (it.needs, it.known)).unzip();
     json!({
         "seed": failure.seed.0,
         "check": failure.verdict.check(),

@@ -9,8 +9,8 @@ use std::io::{self, Write};
 
 use serde_json::{Value, json};
 use stormglass_core::id::Address;
-use stormglass_core::internal::event::Note;
 use stormglass_core::time::Time;
+use stormglass_core::trace::Note;
 use stormglass_core::trace::{Kind, Record, Trace};
 
 use super::word;
@@ -115,16 +115,16 @@ impl TraceWriter<'_> {
 
     /// Begins or ends the span of a fault.
     fn fault(&mut self, record: &Record) -> io::Result<()> {
-        match Note::restored(record) {
+        match record.note() {
             Some(Note::FaultEnds { kind }) => {
                 let open =
-                    self.faults.get_mut(&kind).filter(|open| !open.is_empty()).map(|open| open.remove(0));
+                    self.faults.get_mut(kind).filter(|open| !open.is_empty()).map(|open| open.remove(0));
                 return open
                     .map_or(Ok(()), |span| self.end("fault", span, &kind, record.at, None, &record.text));
             }
             Some(Note::FaultBegins { kind, .. }) => {
                 let span = self.begin("fault", &kind, record.at, None)?;
-                self.faults.entry(kind).or_default().push(span);
+                self.faults.entry(kind.clone()).or_default().push(span);
             }
             _ => {}
         }

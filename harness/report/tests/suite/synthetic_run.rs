@@ -7,8 +7,8 @@ use stormglass_core::history::OperationId;
 use stormglass_core::id::{Address, ClientId, NodeId};
 use stormglass_core::random::{CausalId, Seed, mix};
 use stormglass_core::time::{Duration, Time};
-use stormglass_core::trace::{Kind, Record, Trace};
-use stormglass_core::verdict::{Verdict, Violation};
+use stormglass_core::trace::{DropReason, Kind, Note, Record, Trace};
+use stormglass_core::verdict::Violation;
 use stormglass_explore::recording::{
     ClockReading, Member, RecordedFault, RecordedOperation, Recording, RoleChange, StateSnapshot,
 };
@@ -83,6 +83,7 @@ impl Simulation {
             id,
             cause: id,
             text: text.into(),
+            details: Default::default(),
         };
         self.records.push(record);
     }
@@ -112,6 +113,7 @@ impl Simulation {
                     id,
                     cause: id,
                     text,
+                    details: Default::default(),
                 });
             }
             self.step(micros, CausalId::from_u64(mix(number, 1)), next);
@@ -163,12 +165,13 @@ impl Simulation {
             id,
             cause,
             text: text.clone(),
+            details: Default::default(),
         };
         self.records.push(send.clone());
         let cut = self.cut.0 <= micros && micros < self.cut.1 && (from == ISOLATED || to == ISOLATED);
         if cut {
             self.lost += 1;
-            self.records.push(Record { kind: Kind::Drop, text: "the link is cut".to_owned(), ..send });
+            self.records.push(Record { kind: Kind::Drop, ..send }.noting(Note::Dropped(DropReason::LinkCut)));
         } else if mix(id.as_u64(), 3) % 8 > 1 {
             let delay = DELAY + mix(id.as_u64(), 2) % DELAY;
             self.put(micros + delay, Next::Arrives { from, to, sent: id, text });
@@ -225,9 +228,6 @@ fn recording_of(simulation: Simulation, operations: Vec<RecordedOperation>, end:
         conflicting.map(|(_, operation)| line(operation.until.unwrap_or(operation.at), &operation.op, true)),
     );
     let report = Report {
-        seed: Seed(7),
-        verdict: Verdict::from(violation.clone()),
-        verdicts: vec![Verdict::from(violation)],
         digest: Digest(simulation.ids),
         stats: Stats {
             events: simulation.records.len() as u64,
@@ -238,15 +238,10 @@ fn recording_of(simulation: Simulation, operations: Vec<RecordedOperation>, end:
         },
         invoked: operations.len(),
         succeeded: operations.iter().filter(|operation| operation.outcome == "ok").count(),
-        effects: BTreeMap::new(),
-        availability: None,
-        figures: Vec::new(),
-        common_figures: Vec::new(),
-        alerts_checked: false,
-        expected_loss: None,
+
         faults: 1,
         timeline,
-        trace: None,
+        ..Report::without_result(Seed(7), violation)
     };
     let nodes = (1..=NODES).map(node);
     let clients = (0..CLIENTS).map(|number| Address::Client(ClientId(number)));

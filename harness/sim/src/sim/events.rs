@@ -8,8 +8,8 @@ use std::sync::atomic::{AtomicBool, Ordering};
 use serde::{Serialize, Serializer};
 use stormglass_core::coverage::Coverage;
 use stormglass_core::prelude::*;
+use stormglass_core::verdict::ViolationDetails;
 use stormglass_explore::internal::catch_located;
-use stormglass_plan::internal::ViolationDetails;
 
 use super::standstill::Standstill;
 

@@ -1,6 +1,7 @@
 //! The monitors of the two versions. Each knows only the types of its own version, so it judges a run until it meets a node of the other one.
 
 use stormglass_core::clock::LocalClock;
+use stormglass_core::counts::Counts;
 use stormglass_core::coverage::Coverage;
 use stormglass_core::excuse::Disturbance;
 use stormglass_core::history::Retractions;
@@ -105,6 +106,12 @@ impl<S: System, U: System> Monitor<U> for OfVersion<S, U> {
 
     fn on_end(&mut self, at: Time, world: &dyn View<U>) -> Verdict {
         self.call(world, |monitor, view| monitor.on_end(at, view))
+    }
+
+    fn add_counts(&self, counts: &mut Counts) {
+        if !self.is_mixed {
+            self.monitor.add_counts(counts);
+        }
     }
 
     fn figures(&self) -> Vec<Figure> {

@@ -1,7 +1,7 @@
 //! The claims of checks, and what a scenario exempts from them.
 
 use stormglass_core::coverage::Coverage;
-use stormglass_core::internal::evidence::Topic;
+use stormglass_core::evidence::Topic;
 use stormglass_explore::report::{ALERTS, LATE_OPERATIONS, WITHIN_BOUNDS};
 use stormglass_plan::scenario::Scenario;
 
@@ -83,7 +83,7 @@ pub(super) fn add_exemptions(claims: &mut Claims, scenario: &Scenario, tally: &T
             ),
         }
     }
-    let beyond: u64 = beyond_promise(&tally.figures).iter().map(|group| group.seeds).sum();
+    let beyond: u64 = beyond_promise(&tally.totals).iter().map(|group| group.seeds).sum();
     if beyond > 0 {
         claims.push(Topic::Run, "promises").doubt(
             Weight::Optional,

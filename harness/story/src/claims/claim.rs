@@ -2,14 +2,12 @@
 
 use serde::{Serialize, Serializer};
 use serde_json::json;
-use stormglass_core::internal::evidence::{Evidence, Finding, Topic};
+use stormglass_core::evidence::{Evidence, Finding, Topic};
 
-use crate::figures::Statistics;
+use crate::totals::Findings;
 
 /// The name of an entry that has only a sentence.
 pub(super) const WARNING: &str = "warning";
-/// Figures keep smaller seeds exactly.
-const EXACT: f64 = (1_u64 << f64::MANTISSA_DIGITS) as f64;
 
 /// Something that a scenario claims.
 #[derive(Clone, Debug)]
@@ -158,16 +156,17 @@ impl Claim {
     }
 
     /// Adds the evidence of all runs.
-    pub(super) fn add(&mut self, evidence: Evidence<'_>, counts: &Statistics) {
-        let (total, seed) =
-            (counts.total().round() as u64, (counts.min < EXACT).then_some(counts.min as u64));
+    pub(super) fn add(
+        &mut self,
+        evidence: &Evidence,
+        &Findings { runs, cases: total, first_seed: seed }: &Findings,
+    ) {
         match evidence.finding {
-            Finding::Judged => _ = self.judge(total, evidence.cases),
-            Finding::Exempt => _ = self.excuse(total, evidence.cases),
-            Finding::Lacking => self.excuse(total, evidence.cases).weight = Weight::Required,
-            Finding::Violated => self.fail(Status::Violated, counts.samples, seed),
-            Finding::Undecided => self.fail(Status::Undecided, counts.samples, seed),
-            Finding::Moment => {}
+            Finding::Judged => _ = self.judge(total, &evidence.cases),
+            Finding::Exempt => _ = self.excuse(total, &evidence.cases),
+            Finding::Lacking => self.excuse(total, &evidence.cases).weight = Weight::Required,
+            Finding::Violated => self.fail(Status::Violated, runs, seed),
+            Finding::Undecided => self.fail(Status::Undecided, runs, seed),
         }
     }
 

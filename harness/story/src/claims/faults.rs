@@ -1,10 +1,9 @@
 //! The claims that faults happen, have an effect, and cause a failover.
 
+use stormglass_core::evidence::Topic;
 use stormglass_core::figure::Unit;
-use stormglass_core::internal::evidence::Topic;
 use stormglass_explore::internal::FAILOVER;
 use stormglass_plan::effect::Effect;
-use stormglass_plan::internal::script::HAS_BLOCK;
 use stormglass_plan::kind::{Family, Kind, OpenKind};
 use stormglass_plan::outages::Outages;
 use stormglass_plan::scenario::Scenario;
@@ -90,7 +89,7 @@ pub(super) fn add_effects(claims: &mut Claims, scenario: &Scenario, tally: &Tall
 
 /// A block of a script asks for faults, so it must get some.
 pub(super) fn add_blocks(claims: &mut Claims, scenario: &Scenario, tally: &Tally) {
-    if !tally.figures.0.contains_key(&HAS_BLOCK.name()[..]) {
+    if !tally.totals.has_block {
         return;
     }
     let is_off = || scenario.nemesis.as_ref().is_some_and(|nemesis| nemesis.tries == Some(0));

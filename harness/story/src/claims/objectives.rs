@@ -1,8 +1,8 @@
 //! The objectives that a scenario writes, and the bounds that its system states.
 
 use stormglass_availability::Measures;
+use stormglass_core::evidence::Topic;
 use stormglass_core::figure::Unit;
-use stormglass_core::internal::evidence::Topic;
 use stormglass_core::time::Duration;
 use stormglass_explore::internal::each_bound;
 use stormglass_explore::report::{OUTAGE_OF_ONE_KIND, WITHIN_BOUNDS};
@@ -10,7 +10,7 @@ use stormglass_plan::scenario::Scenario;
 
 use super::claim::{Weight, counted};
 use super::{Claim, Claims, Status};
-use crate::coverage::is_measurement;
+
 use crate::figures::{Statistics, bounds, with_unit};
 use crate::result::Tally;
 
@@ -43,9 +43,7 @@ pub(super) fn list(claims: &mut Claims, scenario: &Scenario) {
 pub(super) fn add_figures(claims: &mut Claims, scenario: &Scenario, tally: &Tally) {
     let mut written = Vec::from_iter(scenario.availability.iter().flat_map(each_bound));
     written.retain(|bound| claims.find(Topic::Objective, bound.key).is_some());
-    for (name, figure) in
-        tally.figures.0.iter().filter(|(name, it)| is_measurement(name) && it.is_within_bounds().is_some())
-    {
+    for (name, figure) in tally.figures.0.iter().filter(|(_, it)| it.is_within_bounds().is_some()) {
         let bound = written.iter().find(|it| name.split(" of the worst ").next() == Some(it.figure));
         let value = if figure.at_most.is_some() { figure.max } else { figure.min };
         let value = if bound.is_some_and(|it| it.figure == Measures::ERRORS) { 1.0 - value } else { value };

@@ -1,6 +1,6 @@
 //! The list of claims as a table. Claims that need no attention share a row if there is too little room.
 
-use stormglass_core::internal::evidence::Topic;
+use stormglass_core::evidence::Topic;
 
 use super::claim::{WARNING, Weight, counted};
 use super::{Claim, Claims, Status};

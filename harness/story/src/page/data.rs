@@ -9,13 +9,12 @@ use std::io;
 
 use serde::Serialize;
 use stormglass_core::id::Address;
-use stormglass_core::internal::event::Note;
 use stormglass_core::sorted::SortedMap;
 use stormglass_core::time::{Duration, Time};
 use stormglass_core::trace::Kind;
+use stormglass_core::trace::Note;
 use stormglass_explore::blame::{FailureRate, ForkMode};
 use stormglass_explore::incident::Incident;
-use stormglass_explore::internal::HostNames;
 use stormglass_explore::recording::{
     ClockReading, Member, RecordedFault, RecordedOperation, Recording, RoleChange, StateSnapshot,
 };
@@ -125,7 +124,7 @@ impl<'d> Data<'d> {
         let number = |address: Option<Address>| address.and_then(member).map_or(-1, |place| place as i64);
         let mut texts = StringTable::default();
         let end = recording.report.stats.ended.max(last(recording));
-        let names = HostNames::of(&recording.report);
+        let names = &recording.report.host_names;
         let phases = recording.phases;
         let named = |Member { address, region }: &Member| MemberData {
             name: names.name(*address),
@@ -207,7 +206,7 @@ fn decision(page: &Page<'_>) -> Option<Decision> {
         of: decided.after.runs,
         later: later(decided.mode),
         before: decided.before.is_some(),
-        what: decided.what.iter().take(4).map(|it| HostNames::of(&page.recording.report).text(it)).collect(),
+        what: decided.what.iter().take(4).map(|it| page.recording.report.host_names.text(it)).collect(),
     })
 }
 
@@ -226,10 +225,10 @@ fn events<'d>(
 ) -> EventColumns {
     let records = &recording.trace.records;
     let mut events = EventColumns::default();
-    let (mut previous, names) = (0, HostNames::of(&recording.report));
+    let (mut previous, names) = (0, &recording.report.host_names);
     let mut losses = SortedMap::<_, usize>::new();
     for (index, record) in records.iter().enumerate() {
-        if let Some(Note::LostChange(change)) = Note::restored(record) {
+        if let Some(Note::LostChange(change)) = record.note() {
             let count = losses.entry((record.at, record.address)).or_default();
             *count += 1;
             events.losses.extend((*count <= LOSSES).then(|| (index, change.to_string())));

@@ -1,10 +1,9 @@
 //! Fills `page/page.html`.
 
-use stormglass_core::internal::evidence::Topic;
+use stormglass_core::evidence::Topic;
 use stormglass_core::verdict::{Undecided, Verdict};
 use stormglass_explore::Report;
 use stormglass_explore::blame::Blame;
-use stormglass_explore::internal::HostNames;
 use stormglass_explore::shrink::EndReason;
 
 use super::html::{Html, ToHtml, each, html, when};
@@ -44,9 +43,9 @@ const SCRIPTS: [(&str, &str); 18] = [
 pub(super) fn filled(page: &Page<'_>, data: String) -> Html {
     let (failure, report) = (&page.failure, &page.recording.report);
     let shown = failure.minimized.map_or(failure.report, |minimized| &minimized.report);
-    let names = HostNames::of(shown);
+    let names = &shown.host_names;
     let shown = &Report { verdict: failure.shown_verdict(), ..shown.clone() };
-    let (checked, violation) = (Checked::in_run(&report.figures), shown.verdict.violation());
+    let (checked, violation) = (Checked::in_run(&report), shown.verdict.violation());
     let lacks_alerts = failure.scenario.alerts.is_some() && !shown.alerts_checked;
     let (word, summary) = verdict(shown, &checked, lacks_alerts);
     let missing = Tally::of_faults(shown)
@@ -171,7 +170,7 @@ fn facts(failure: &Failure<'_>) -> Html {
         copy(failure.replay)
     );
     let keep = each(failure.keep, |keep| html!("<dt>keep</dt><dd><code>{}</code> {}</dd>", keep, copy(keep)));
-    let known = each(Checked::in_run(&failure.report.figures).known_shown(), |name| {
+    let known = each(Checked::in_run(&failure.report).known_shown(), |name| {
         html!("<dt>listed as</dt><dd>{}</dd>", name)
     });
     let shown = failure.minimized.map_or(failure.report, |minimized| &minimized.report);

@@ -4,7 +4,6 @@ use std::fmt;
 use std::ops::Range;
 
 use stormglass_core::id::NodeId;
-use stormglass_core::internal::evidence::{Evidence, Finding};
 use stormglass_core::numbered::sort_by_number;
 use stormglass_core::time::Time;
 use stormglass_core::tolerance::Impact;
@@ -69,9 +68,11 @@ pub fn incidents(plan: &Plan, run: &FinishedRun) -> Vec<Incident> {
 }
 
 pub(crate) fn steps(run: &FinishedRun) -> impl Iterator<Item = Incident> {
-    run.figures.iter().filter_map(|figure| {
-        let step = Evidence::of(&figure.name).filter(|it| it.finding == Finding::Moment)?;
-        let (origin, at) = (Origin::Step(step.claim.to_owned()), Time::from_nanos(figure.value as u64));
-        Some(Incident { origin, kind: "change", span: at..at, impact: Impact::Down, nodes: Vec::new() })
+    run.counts.steps.iter().map(|&(ref name, at)| Incident {
+        origin: Origin::Step(name.clone()),
+        kind: "change",
+        span: at..at,
+        impact: Impact::Down,
+        nodes: Vec::new(),
     })
 }

@@ -9,8 +9,8 @@ use stormglass_core::history::{Operation, OperationId};
 use stormglass_core::id::ClientId;
 use stormglass_core::sorted::SortedMap;
 use stormglass_core::time::{Duration, Time};
+use stormglass_core::verdict::ViolationDetails;
 use stormglass_core::verdict::{Verdict, Violation};
-use stormglass_plan::internal::ViolationDetails;
 use stormglass_plan::plan::{Plan, Timeline};
 
 use super::held_locks::{Request, owed};

@@ -1,13 +1,13 @@
 //! Whether each kind of operation, and each client, is served again after the faults. The successes of the others must not hide one that is dead.
 
-use stormglass_core::figure::Figure;
+use stormglass_core::counts::Counts;
+use stormglass_core::evidence::{EACH_CLIENT, Finding, Topic};
 use stormglass_core::history::{OperationId, Outcome};
 use stormglass_core::id::ClientId;
-use stormglass_core::internal::evidence::{EACH_CLIENT, Finding, Topic};
 use stormglass_core::sorted::SortedMap;
 use stormglass_core::time::{Duration, Time};
+use stormglass_core::verdict::ViolationDetails;
 use stormglass_core::verdict::{Verdict, Violation};
-use stormglass_plan::internal::ViolationDetails;
 use stormglass_plan::plan::Plan;
 
 use super::silence::{CHANCE, FEW, Silences};
@@ -184,12 +184,12 @@ impl Streams {
         is_enabled: &dyn Fn(&str) -> bool,
         is_steady: bool,
         failure: Option<(Finding, u64)>,
-        figures: &mut Vec<Figure>,
+        counts: &mut Counts,
     ) {
         const NOT_OWED: &str = "runs with too few nodes left";
         for (kind, stream) in self.kinds.iter().filter(|_| is_enabled(self.check)) {
             let name = format!("{kind} after the faults");
-            let mut claim = Topic::Recovery.claim(&name, figures);
+            let mut claim = Topic::Recovery.claim(&name, counts);
             match (stream.served - stream.refused, stream.due) {
                 _ if !self.is_owed => claim.exempt(1, NOT_OWED),
                 (served, 1..)
@@ -216,7 +216,7 @@ impl Streams {
             return;
         }
         let asking = self.clients.values().filter(|it| it.due > 0);
-        let mut claim = Topic::Recovery.claim(EACH_CLIENT, figures);
+        let mut claim = Topic::Recovery.claim(EACH_CLIENT, counts);
         match asking
             .map(|it| it.served > 0 && !it.is_dead())
             .min()
@@ -233,7 +233,7 @@ impl Streams {
                 );
             }
         }
-        let mut claim = Topic::Objective.claim("recovers-within", figures);
+        let mut claim = Topic::Objective.claim("recovers-within", counts);
         match self.promised {
             None => {}
             Some(_) if !self.is_owed => _ = claim.exempt(1, NOT_OWED),

@@ -4,7 +4,6 @@ use std::collections::BTreeSet;
 use std::ops::Range;
 use std::sync::Arc;
 
-use crate::any_system::Detail;
 use crate::internal::vocabulary::Vocabulary;
 use crate::migrations::Migrations;
 use stormglass_core::facts::Facts;
@@ -12,7 +11,6 @@ use stormglass_core::history::OperationId;
 use stormglass_core::op::kv::{KvOp, KvRet};
 use stormglass_core::prelude::*;
 use stormglass_core::time::Time;
-use stormglass_core::trace::Record;
 use stormglass_plan::change::Change;
 use stormglass_plan::configure::Configuration;
 use stormglass_plan::configure::SettingsSchema;
@@ -132,10 +130,6 @@ impl<S: System<Op: Operations>> AnySystem for Fixed<S> {
 
     fn migrations(&self) -> Migrations {
         self.tested.migrations.clone()
-    }
-
-    fn detail<'r>(&self, _record: &'r Record) -> Detail<'r> {
-        Detail::Usual
     }
 
     fn record_inputs(&self, _plan: &mut Plan) -> Result<(), Problem> {

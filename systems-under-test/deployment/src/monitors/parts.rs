@@ -2,6 +2,7 @@
 
 use stormglass_balancing::balancer;
 use stormglass_consensus::raft::Raft;
+use stormglass_core::counts::Counts;
 use stormglass_core::coverage::Coverage;
 use stormglass_core::history::Retractions;
 use stormglass_core::prelude::*;
@@ -137,6 +138,10 @@ impl Monitor<Deployment> for Explained {
 
     fn retractions(&self) -> Option<Retractions> {
         self.store.retractions()
+    }
+
+    fn add_counts(&self, counts: &mut Counts) {
+        self.store.add_counts(counts);
     }
 
     fn figures(&self) -> Vec<Figure> {

@@ -3,6 +3,7 @@
 use std::cell::OnceCell;
 
 use stormglass_core::clock::LocalClock;
+use stormglass_core::counts::Counts;
 use stormglass_core::coverage::Coverage;
 use stormglass_core::excuse::Disturbance;
 use stormglass_core::figure::Figure;
@@ -96,6 +97,10 @@ impl<S: System> Monitor<OnVolume<S>> for InnerMonitor<S> {
 
     fn on_end(&mut self, at: Time, world: &dyn View<OnVolume<S>>) -> Verdict {
         self.call(world, |monitor, view| monitor.on_end(at, view))
+    }
+
+    fn add_counts(&self, counts: &mut Counts) {
+        self.monitor.add_counts(counts);
     }
 
     fn figures(&self) -> Vec<Figure> {

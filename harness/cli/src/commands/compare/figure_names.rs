@@ -19,7 +19,7 @@ pub(super) struct FigureNames(BTreeSet<String>);
 impl FigureNames {
     pub(super) fn add(&mut self, tally: &Tally) {
         self.0.extend(tally.common_figures.0.keys().cloned());
-        self.0.extend(tally.figures.measurements().0.into_keys());
+        self.0.extend(tally.figures.clone().0.into_keys());
         if let Some(summary) = &tally.availability {
             self.0.extend(summary.distributions().map(|(name, _)| name.to_owned()));
         }

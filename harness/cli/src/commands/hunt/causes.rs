@@ -19,8 +19,8 @@ use stormglass_explore::internal::{Identity, log_lines};
 use stormglass_explore::report::ALERTS;
 use stormglass_explore::shrink::{Effort, EndReason, Options};
 use stormglass_explore::{Case, Report, audited};
+use stormglass_plan::diagnosis::{Diagnosis, Needs};
 use stormglass_plan::hazard::Hazard;
-use stormglass_plan::internal::{Diagnosis, Needs, ViolationDetails};
 use stormglass_plan::kind::{Family, OpenKind};
 use stormglass_plan::scenario::Expect;
 use stormglass_report::{Failure, failure_page};
@@ -78,8 +78,8 @@ impl Find {
             // Any operation can show that a history is wrong.
             Verdict::Violated(it) if !it.operations.is_empty() => (it.check.clone(), None),
             Verdict::Violated(it) => {
-                let identity = Identity::of(it, &report.figures);
-                let (text, line) = (identity.to_string(), ViolationDetails::of(it, &report.figures).log_line);
+                let identity = Identity::of(it);
+                let (text, line) = (identity.to_string(), it.details.clone().log_line);
                 let words = line.map(|line| format!(" ({})", log_lines::stable_words(&line)));
                 let words = words.filter(|words| !text.ends_with(words)).unwrap_or_default();
                 (text + &words, Some(identity))
@@ -95,7 +95,7 @@ impl Find {
             symptom,
             identity,
             faults: sorts(report),
-            diagnosis: Diagnosis::of(&report.figures),
+            diagnosis: report.diagnosis.clone(),
         })
     }
 
@@ -277,7 +277,7 @@ impl Explainer<'_> {
             if cause.page.is_empty() {
                 let replay = self.app.line(&format!("replay {} --seed {seed}", self.loaded.called));
                 let mut report = self.run(case, seed)?;
-                cause.first.diagnosis.iter().for_each(|it| it.add_to(&mut report.figures));
+                report.diagnosis = cause.first.diagnosis.clone().or(report.diagnosis);
                 case.diagnose(&mut report);
                 cause.page = failure_page(&Failure::new(scenario, &report, &replay));
             }
@@ -290,11 +290,11 @@ impl Explainer<'_> {
             ["replay", "keep"].map(|command| self.app.console().caller.line_for(command, &file));
         let mut first = Report { seed, ..minimized.report.clone() };
         if let Some(found) = &mut cause.first.diagnosis {
-            let small = Diagnosis::of(&first.figures).map(|it| it.needs);
+            let small = first.diagnosis.clone().map(|it| it.needs);
             if let Some(small) = small.filter(|it| unusual(it).is_subset(&unusual(&found.needs))) {
                 found.needs = small;
             }
-            found.add_to(&mut first.figures);
+            first.diagnosis = Some(found.clone());
         }
         let failure = Failure::new(scenario, &first, &replay);
         cause.page = failure_page(&Failure { minimized: Some(&minimized), keep: Some(&keep), ..failure });

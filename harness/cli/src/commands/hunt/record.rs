@@ -19,7 +19,7 @@ use super::causes::{Cause, Find};
 use crate::exit::UsageError;
 use crate::files;
 
-const FORMAT: u32 = 1;
+const FORMAT: u32 = 2;
 const FILE: &str = "hunt.json";
 
 #[derive(Serialize, Deserialize)]
@@ -89,10 +89,8 @@ impl Record {
             return Err(refused("belongs to a hunt that is running"));
         }
         let record = match std::fs::read(&file) {
-            Ok(text) => {
-                serde_json::from_slice::<Record>(text.strip_prefix("\u{feff}".as_bytes()).unwrap_or(&text))
-                    .map_err(|error| refused(&format!("is no record of a hunt: {error}")))?
-            }
+            Ok(text) => Record::read(text.strip_prefix("\u{feff}".as_bytes()).unwrap_or(&text))
+                .map_err(|error| refused(&format!("is no record of a hunt: {error}")))?,
             Err(error) if error.kind() == ErrorKind::NotFound => Record {
                 format: FORMAT,
                 scenario: checksum(scenario),
@@ -115,6 +113,15 @@ impl Record {
             }
             () => Ok((record, lock)),
         }
+    }
+
+    fn read(text: &[u8]) -> serde_json::Result<Record> {
+        let mut record: Record = serde_json::from_slice(text)?;
+        if record.format == 1 {
+            record.summary.migrate(&serde_json::from_slice::<serde_json::Value>(text)?["summary"]);
+            record.format = FORMAT;
+        }
+        Ok(record)
     }
 
     /// Runs that have passed say nothing about other code. That is this program, and the real files that they have read.
@@ -157,7 +164,7 @@ impl Record {
 
     /// The counts of all runs, without their failures.
     pub(super) fn tally(&self) -> Tally {
-        let Summary { seeds, operations, faults, effects, figures, .. } = self.summary.clone();
-        Tally { runs: seeds, operations, faults, effects, figures, ..Tally::default() }
+        let Summary { seeds, operations, faults, effects, figures, totals, .. } = self.summary.clone();
+        Tally { runs: seeds, operations, faults, effects, figures, totals, ..Tally::default() }
     }
 }

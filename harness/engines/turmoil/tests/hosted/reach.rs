@@ -55,13 +55,18 @@ fn conditions_and_points_are_counted_and_reports_change_no_digest() {
         plan.buggify.extend(rate.map(|rate| ("tick".to_owned(), rate)));
         let plan = Arc::new(plan);
         let [run, plain] = [true, false].map(|it| TurmoilHosts.run(&Hosted(Ticks(it)), &plan, Tracing::Off));
-        let figures: Vec<String> = run.figures.iter().map(|it| format!("{} {}", it.name, it.value)).collect();
+        let reached = Vec::from_iter(
+            run.counts
+                .reached
+                .iter()
+                .map(|(subject, name, it)| format!("{subject:?} {name} {}", u8::from(*it))),
+        );
         let expected = [
-            "sometimes: dead code runs reached 0".to_owned(),
-            format!("sometimes: it fires reached {count}"),
-            format!("buggify: tick fired {count}"),
+            "Condition dead code runs 0".to_owned(),
+            format!("Condition it fires {count}"),
+            format!("Point tick {count}"),
         ];
-        assert!(figures.ends_with(&expected), "{figures:?}");
+        assert!(reached.ends_with(&expected), "{reached:?}");
         assert_eq!(run.digest, plain.digest);
     }
 }

@@ -2,10 +2,9 @@
 
 use std::sync::Arc;
 
-use stormglass_core::internal::event::Event;
 use stormglass_core::numbered::sort_by_key;
 use stormglass_core::time::Time;
-use stormglass_core::trace::Kind;
+use stormglass_core::trace::{Kind, Record};
 use stormglass_plan::engine::Tracing;
 use stormglass_plan::plan::{OpenPlan, OpenPlannedFault};
 
@@ -34,7 +33,7 @@ pub(crate) struct BlameSearch<'i> {
     /// When events happened, up to the violation.
     event_times: Vec<Time>,
     /// The trace of a run on another engine than the kernel, which cannot be paused.
-    trace: Option<Vec<Event>>,
+    trace: Option<Vec<Record>>,
 }
 
 /// The search with its running threads.
@@ -63,7 +62,7 @@ impl<'i> BlameSearch<'i> {
                 check,
                 forks,
                 event_times,
-                trace: Some(trace.into_iter().map(Event::restored).collect()),
+                trace: Some(trace.into_iter().collect()),
             };
         }
         let mut walk = || {
@@ -131,7 +130,7 @@ impl<'i> BlameSearch<'i> {
     /// Describes what happened at `at`, the most important event first. Sends and drops are left out, unless nothing else happened: the
     /// packets of an application leave after its step.
     fn events_between(&self, before: Option<Time>, at: Time) -> Vec<String> {
-        let mut records: Vec<Event> = self.trace.clone().unwrap_or_default();
+        let mut records: Vec<Record> = self.trace.clone().unwrap_or_default();
         let traced = || {
             let mut simulation =
                 fresh_thread::start_again(&self.trial.system, &self.trial.plan, Tracing::Off);
@@ -140,7 +139,7 @@ impl<'i> BlameSearch<'i> {
             }
             simulation.start_trace();
             simulation.run_until(at);
-            records = simulation.take_events();
+            records = simulation.take_records();
         };
         // A run that panics has no complete trace.
         if self.trace.is_none() && catch_panic(traced).is_err() {
@@ -166,7 +165,7 @@ pub(super) fn describe(fault: &OpenPlannedFault) -> String {
 const NOT_SHOWN: u8 = 5;
 
 /// How important a record is: 0 is the most important.
-pub(super) fn importance(record: &Event) -> u8 {
+pub(super) fn importance(record: &Record) -> u8 {
     match record.kind {
         Kind::Fault if !record.ends_fault() => 0,
         Kind::Crash | Kind::Start => 1,

@@ -9,9 +9,9 @@
 use std::sync::Arc;
 use std::sync::atomic::Ordering;
 
-use stormglass_core::internal::event::Event;
 use stormglass_core::numbered::sort_by_key;
 use stormglass_core::time::Time;
+use stormglass_core::trace::Record;
 use stormglass_plan::plan::OpenPlan;
 
 use super::blame_search::{describe, importance};
@@ -35,7 +35,7 @@ pub(crate) struct CostlyBlame<'b> {
     /// The last moment before the first operation or fault.
     start: Time,
     /// What can be decisive, up to the violation.
-    notable: Vec<Event>,
+    notable: Vec<Record>,
     /// When each fault of the plan began.
     began: Vec<Option<Time>>,
     /// The number of forks that may still run.
@@ -63,7 +63,7 @@ impl<'b> CostlyBlame<'b> {
             run.start_trace();
             // If the run panics, the records up to the panic are kept.
             drop(catch_panic(|| run.run_until(violated.unwrap_or(Time::MAX))));
-            let mut records = run.take_events();
+            let mut records = run.take_records();
             for injected in run.injected_faults() {
                 // The faults of a script are not in the plan.
                 if let Some(began) = began.get_mut(injected.fault) {
@@ -144,7 +144,7 @@ impl<'b> CostlyBlame<'b> {
             false => Some(None),
         };
         let Some(before) = before else { return Moment::Between(earlier.unwrap_or(self.start), decisive) };
-        let mut records: Vec<&Event> = self.notable.iter().filter(|record| record.at == decisive).collect();
+        let mut records: Vec<&Record> = self.notable.iter().filter(|record| record.at == decisive).collect();
         sort_by_key(&mut records, |record| importance(record));
         let what = records.into_iter().map(|event| timeline::text(event)).collect();
         Moment::Decided(Decided { mode: self.mode(), after, before, what })

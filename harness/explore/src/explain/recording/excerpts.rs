@@ -1,10 +1,9 @@
 //! Chooses the times of a long run whose messages its page shows.
 
-use stormglass_core::internal::event::{Details, Event};
 use stormglass_core::numbered::{sort_by, sort_by_key};
 use stormglass_core::sorted::{SortedMap, SortedSet};
 use stormglass_core::time::Time;
-use stormglass_core::trace::Kind;
+use stormglass_core::trace::{Details, Kind, Record};
 use stormglass_plan::engine::InjectedFault;
 use stormglass_subject::ClientHistory;
 
@@ -109,19 +108,19 @@ impl Moments {
 }
 
 /// Shortens the records of one step, so that it cannot take the room of all others. A node that restarts may apply hours of its log at once.
-pub(super) fn abridge(records: &mut Vec<Event>) {
+pub(super) fn abridge(records: &mut Vec<Record>) {
     let emitted = records.iter().filter(|record| record.kind == Kind::Event).count();
     let left_out = EVENTS_OF_A_STEP / 2..emitted.saturating_sub(EVENTS_OF_A_STEP / 2);
     let mut numbers = 0..;
-    records.retain_mut(|Event { record, details }| {
-        if let Details::Output(line) = details {
+    records.retain_mut(|record| {
+        if let Details::Output(line) = &mut record.details {
             *line = shortened(std::mem::take(line).into(), LONGEST_TEXT).into();
         }
         record.text = shortened(std::mem::take(&mut record.text), LONGEST_TEXT);
         let number = if record.kind == Kind::Event { numbers.next() } else { None };
         let Some(number) = number.filter(|number| left_out.contains(number)) else { return true };
         record.text = format!("… {} events of this step are left out …", left_out.len());
-        *details = Details::Notable;
+        record.details = Details::Notable;
         number == left_out.start
     });
 }
@@ -148,8 +147,6 @@ fn bytes_in_page(recording: &Recording) -> u64 {
 mod tests {
     use stormglass_core::random::CausalId;
 
-    use stormglass_core::trace::Record;
-
     use super::*;
 
     #[test]
@@ -157,7 +154,7 @@ mod tests {
         let id = CausalId::from_u64(0);
         let record = |number: u32| {
             let kind = if number == 500 { Kind::Send } else { Kind::Event };
-            Event::plain(Record {
+            Record {
                 at: Time::ZERO,
                 address: None,
                 peer: None,
@@ -165,7 +162,8 @@ mod tests {
                 id,
                 cause: id,
                 text: number.to_string(),
-            })
+                details: Details::None,
+            }
         };
         let mut records = (0..=1_000).map(record).collect();
         abridge(&mut records);

@@ -3,7 +3,6 @@
 
 use std::cell::Cell;
 
-use stormglass_core::internal::event::Event;
 use stormglass_core::system::Role;
 use stormglass_core::time::Time;
 use stormglass_core::trace::{Kind, Record, Trace};
@@ -30,11 +29,10 @@ pub(super) fn record(trial: &Trial, messages: Messages) -> Result<(Recording, In
     let (overview, mut run) = observe(trial, Overview::new(plan), Overview::note);
     let Overview { records, mut readings, marks, milestone_panic } = overview;
     let rest = run.as_mut().and_then(|run| run.trace.take()).unwrap_or_default().records;
-    let mut tidier = Tidier::new(&*trial.setup.subject);
+    let mut tidier = Tidier::default();
     let all = records.into_iter().chain(rest).enumerate();
-    let (places, records): (Vec<usize>, Vec<Record>) = all
-        .filter_map(|(place, record)| Some((place, tidier.shown(Event::restored(record))?.record)))
-        .unzip();
+    let (places, records): (Vec<usize>, Vec<Record>) =
+        all.filter_map(|(place, record)| Some((place, tidier.shown(record)?))).unzip();
     let can_probe = trial.system.can_probe(engine);
     if !can_probe {
         readings.role_changes = role_changes(trial, &records);

@@ -3,7 +3,6 @@
 use std::sync::Arc;
 
 use stormglass_core::id::Address;
-use stormglass_core::internal::event::Event;
 use stormglass_core::sorted::SortedSet;
 use stormglass_core::time::{Duration, Time};
 use stormglass_core::trace::{Kind, Logs, Record, Trace};
@@ -26,7 +25,7 @@ const MAX_RECORD_BYTES: usize = 64_000_000;
 /// Records a run while it happens.
 pub(super) struct Recorder<'s> {
     plan: &'s OpenPlan,
-    tidier: Tidier<'s>,
+    tidier: Tidier,
     records: Vec<Record>,
     record_bytes: usize,
     has_panicked: bool,
@@ -41,7 +40,7 @@ impl<'s> Recorder<'s> {
         plan: &'s OpenPlan,
         messages: Messages,
         snapshots: Snapshots,
-        tidier: Tidier<'s>,
+        tidier: Tidier,
     ) -> Recorder<'s> {
         Recorder {
             plan,
@@ -59,7 +58,7 @@ impl<'s> Recorder<'s> {
     pub(super) fn step(&mut self, simulation: &mut dyn Simulation, limit: Time) -> bool {
         // The report already contains the panic. The trace up to it is kept, but the state after it is not read.
         let stepped = catch_panic(|| simulation.step(limit)).ok();
-        let records = simulation.take_events();
+        let records = simulation.take_records();
         self.has_panicked = stepped.is_none();
         match stepped {
             Some(true) => self.record_step(simulation, records),
@@ -142,8 +141,8 @@ impl<'s> Recorder<'s> {
         }
     }
 
-    fn record_step(&mut self, simulation: &dyn Simulation, records: Vec<Event>) {
-        let stepped = |record: &Event| match record.kind {
+    fn record_step(&mut self, simulation: &dyn Simulation, records: Vec<Record>) {
+        let stepped = |record: &Record| match record.kind {
             Kind::Start | Kind::Deliver | Kind::Timer | Kind::Sync | Kind::Invoke | Kind::Crash => {
                 record.address
             }
@@ -159,11 +158,11 @@ impl<'s> Recorder<'s> {
         }
     }
 
-    fn add(&mut self, mut records: Vec<Event>) {
+    fn add(&mut self, mut records: Vec<Record>) {
         if self.messages == Messages::Selected {
             abridge(&mut records);
         }
-        for Event { record, .. } in records.into_iter().filter_map(|record| self.tidier.shown(record)) {
+        for record in records.into_iter().filter_map(|record| self.tidier.shown(record)) {
             self.record_bytes += size_of::<Record>() + record.text.len();
             self.records.push(record);
         }

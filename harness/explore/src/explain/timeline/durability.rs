@@ -3,11 +3,10 @@
 use std::cmp::Reverse;
 
 use stormglass_core::history::OperationId;
-use stormglass_core::internal::event::{Event, LostChange, Note, SyncState};
 use stormglass_core::numbered::sort_by_key;
 use stormglass_core::sorted::SortedMap;
 use stormglass_core::time::Duration;
-use stormglass_core::trace::Kind;
+use stormglass_core::trace::{Kind, LostChange, Note, Record, SyncState};
 use stormglass_core::verdict::Violation;
 
 use super::item::{Importance, Item, Subject};
@@ -24,7 +23,7 @@ const SEARCHED: usize = 1_000;
 /// `records` end at the violation. Files that it names come first, then losses that follow an answer to one of the `shown` operations, those
 /// of the accused nodes, and the latest ones.
 pub(super) fn items(
-    records: &[Event],
+    records: &[Record],
     parents: &[Option<usize>],
     run: &TracedRun<'_>,
     violation: &Violation,
@@ -34,7 +33,7 @@ pub(super) fn items(
         Some(Note::LostChange(change)) => Some((index, record, change)),
         _ => None,
     });
-    let (mut losses, accused) = (Vec::new(), accused(violation, run.details));
+    let (mut losses, accused) = (Vec::new(), accused(violation));
     for (index, record, change) in changes.rev().take(SEARCHED) {
         let bearing = bearing(change, violation, shown, run);
         if bearing == Bearing::None {
@@ -63,8 +62,8 @@ pub(super) fn items(
 
 /// What the node has sent since the step that made the lost change, and how much that explains.
 fn answer(
-    meanwhile: &[Event],
-    loss: &Event,
+    meanwhile: &[Record],
+    loss: &Record,
     change: &LostChange,
     run: &TracedRun<'_>,
     shown: &[OperationId],

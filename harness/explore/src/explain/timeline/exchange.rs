@@ -1,11 +1,10 @@
 //! Finds requests and responses that are repeated without progress during an outage.
 
 use stormglass_core::id::Address;
-use stormglass_core::internal::event::Event;
 use stormglass_core::numbered::{NumberMap, sort_by_key};
 use stormglass_core::sorted::{SortedMap, SortedSet};
 use stormglass_core::time::Time;
-use stormglass_core::trace::Kind;
+use stormglass_core::trace::{Kind, Record};
 
 use super::item::{Item, Subject};
 use super::shape::shape_of;
@@ -31,7 +30,7 @@ struct Fate {
 }
 
 /// The exchanges that were repeated until the end of the outage.
-pub(super) fn repeated(records: &[Event], parents: &[Option<usize>], from: Time, end: Time) -> Vec<Item> {
+pub(super) fn repeated(records: &[Record], parents: &[Option<usize>], from: Time, end: Time) -> Vec<Item> {
     let fates = fates(records, parents);
     let mut exchanges: SortedMap<(Address, String), Exchange> = SortedMap::new();
     for (index, record) in records.iter().enumerate() {
@@ -75,7 +74,7 @@ pub(super) fn repeated(records: &[Event], parents: &[Option<usize>], from: Time,
 }
 
 /// The result of each message, by its id and receiver: lost, answered, or only delivered.
-fn fates(records: &[Event], parents: &[Option<usize>]) -> NumberMap<SortedMap<Address, Fate>> {
+fn fates(records: &[Record], parents: &[Option<usize>]) -> NumberMap<SortedMap<Address, Fate>> {
     let mut fates = NumberMap::<SortedMap<Address, Fate>>::new();
     for (index, record) in records.iter().enumerate() {
         match (record.kind, record.address, record.peer) {
@@ -106,7 +105,7 @@ fn fates(records: &[Event], parents: &[Option<usize>]) -> NumberMap<SortedMap<Ad
 }
 
 /// The request to which this message responds: the one whose delivery caused it, directly or after a sync.
-fn request_of(index: usize, records: &[Event], parents: &[Option<usize>]) -> Option<usize> {
+fn request_of(index: usize, records: &[Record], parents: &[Option<usize>]) -> Option<usize> {
     let step = parents[index]?;
     match records[step].kind {
         Kind::Deliver => Some(step),

@@ -1,8 +1,8 @@
 //! Describes faults: what they did, which nodes they affected, and the roles of these nodes.
 
 use stormglass_core::id::NodeId;
-use stormglass_core::internal::event::{Event, HostState, Note};
 use stormglass_core::system::Role;
+use stormglass_core::trace::{HostState, Note, Record};
 use stormglass_plan::engine::InjectedFault;
 use stormglass_plan::fault::Target;
 
@@ -16,7 +16,7 @@ const NAMED: usize = 2;
 
 /// Describes the beginning or end of a fault: `isolate n3 (leader)`, `isolate n3 ends`.
 pub(super) fn words(
-    record: &Event,
+    record: &Record,
     plan: &OpenPlan,
     injected_faults: &[InjectedFault],
     names: &HostNames,
@@ -39,7 +39,7 @@ pub(super) fn words(
 
 /// The fault that begins or ends with this event.
 pub(super) fn injected<'f>(
-    record: &Event,
+    record: &Record,
     plan: &OpenPlan,
     all: &'f [InjectedFault],
 ) -> Option<&'f InjectedFault> {
@@ -53,7 +53,7 @@ pub(super) fn injected<'f>(
 
 /// Describes the fault as the plan does, but with the affected nodes instead of `leader`, and with their roles from the
 /// record.
-fn begins(record: &Event, plan: &OpenPlan, injected: &InjectedFault, names: &HostNames) -> String {
+fn begins(record: &Record, plan: &OpenPlan, injected: &InjectedFault, names: &HostNames) -> String {
     let mut fault = plan.faults[injected.fault].inject.clone();
     let on = nodes(plan, injected);
     if let Some(target) = fault.targets_mut().into_iter().next()
@@ -88,7 +88,7 @@ fn find_word(text: &str, name: &str) -> Option<usize> {
 }
 
 /// Says how often a run fails without the fault that begins here, if that was tested.
-pub(super) fn necessity(record: &Event, run: &TracedRun<'_>) -> Option<String> {
+pub(super) fn necessity(record: &Record, run: &TracedRun<'_>) -> Option<String> {
     let injected = run.injected_faults.iter().find(|injected| injected.id == record.id)?;
     let (fails, runs) = *run.contrast.without_each_fault.get(injected.fault)?;
     Some(format!("   ← {}without it, {fails} of {runs} runs fail", if fails == 0 { "needed: " } else { "" }))

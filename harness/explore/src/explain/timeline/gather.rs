@@ -3,11 +3,10 @@
 
 use stormglass_core::history::OperationId;
 use stormglass_core::id::NodeId;
-use stormglass_core::internal::event::{Event, Note, parents};
 use stormglass_core::numbered::sort_by_key;
 use stormglass_core::sorted::SortedSet;
 use stormglass_core::time::{Duration, Time};
-use stormglass_core::trace::Kind;
+use stormglass_core::trace::{Kind, Note, Record, parents};
 use stormglass_core::verdict::Violation;
 use stormglass_plan::engine::InjectedFault;
 use stormglass_plan::internal::script;
@@ -94,7 +93,7 @@ fn opening(item: &Item) -> String {
 struct ViolationContext<'g> {
     violation: &'g Violation,
     run: &'g TracedRun<'g>,
-    records: &'g [Event],
+    records: &'g [Record],
     parents: Vec<Option<usize>>,
     path: Path,
     /// The names and numbers in the summary of the violation.
@@ -162,7 +161,7 @@ impl<'g> ViolationContext<'g> {
             records,
             path: Path::of(violation, run, &parents),
             named: path::tokens(&violation.summary),
-            accused: accused(violation, run.details),
+            accused: accused(violation),
             parents,
             violated_at,
             injected_faults: relevant_faults(violation, run, violated_at),
@@ -173,7 +172,7 @@ impl<'g> ViolationContext<'g> {
     /// Makes sure that the timeline has the crash that has caused a loss, or else the fault that stands for that crash.
     fn keep_crash(&self, loss: &Item, items: &mut Vec<Item>) {
         let from = self.records.partition_point(|record| record.at < loss.at);
-        let is_cause = |record: &Event| match record.kind {
+        let is_cause = |record: &Record| match record.kind {
             Kind::Crash => Subject::host(record.address) == loss.subject,
             kind => kind == Kind::Fault && !record.ends_fault(),
         };
@@ -309,12 +308,12 @@ impl<'g> ViolationContext<'g> {
     }
 
     /// Whether this is the beginning of a fault that affected no node or client.
-    fn has_no_target(&self, record: &Event) -> bool {
+    fn has_no_target(&self, record: &Record) -> bool {
         self.run.injected_faults.iter().any(|injected| injected.id == record.id && injected.on.is_empty())
     }
 
     /// A minimized run needs each of its faults, however long ago it ended. Any run needs those that have led to a crash that it shows.
-    fn begins_needed_fault(&self, record: &Event) -> bool {
+    fn begins_needed_fault(&self, record: &Record) -> bool {
         let faults = self.run.injected_faults;
         let has_crashed =
             |it: &usize| self.records[*it].kind == Kind::Crash && self.records[*it].at == record.at;
@@ -327,14 +326,14 @@ impl<'g> ViolationContext<'g> {
     }
 
     /// How long the fault that begins here lasts, if its end has no line.
-    fn duration(&self, record: &Event) -> String {
+    fn duration(&self, record: &Record) -> String {
         let injected = self.run.injected_faults.iter().find(|injected| injected.id == record.id);
         let until = injected.and_then(|it| it.until).filter(|&it| self.has_many_faults() && it > record.at);
         until.map(|until| format!("   (until {until})")).unwrap_or_default()
     }
 
     /// Whether the beginning or end of a fault, a crash or a restart belongs to a relevant fault.
-    fn is_relevant(&self, record: &Event) -> bool {
+    fn is_relevant(&self, record: &Record) -> bool {
         self.injected_faults.iter().any(|injected| match record.kind {
             Kind::Fault => record.id == injected.id || Some(record.at) == injected.until,
             _ => injected.at <= record.at && injected.until.is_none_or(|until| record.at <= until),
@@ -343,13 +342,13 @@ impl<'g> ViolationContext<'g> {
 
     /// Whether the summary of the violation contains all names and numbers of an event, such as
     /// `n2 committed index 42, term 46`.
-    fn is_named(&self, record: &Event) -> bool {
+    fn is_named(&self, record: &Record) -> bool {
         let tokens = path::tokens(&path::words(record));
         tokens.len() >= NAMED && tokens.is_subset(&self.named)
     }
 
     /// Whether the fault that begins or ends here affects a node that the violation is about, and not all nodes.
-    fn hits_accused(&self, record: &Event) -> bool {
+    fn hits_accused(&self, record: &Record) -> bool {
         let cluster = &self.run.plan.cluster;
         let is_accused =
             |&host: &usize| cluster.address_at(host).node().is_some_and(|it| self.accused.contains(&it));
@@ -357,7 +356,7 @@ impl<'g> ViolationContext<'g> {
         injected.is_some_and(|it| it.on.len() < cluster.nodes().len() && it.on.iter().any(is_accused))
     }
 
-    fn at(&self, at: Time) -> impl Iterator<Item = &Event> {
+    fn at(&self, at: Time) -> impl Iterator<Item = &Record> {
         let from = self.records.partition_point(|record| record.at < at);
         self.records[from..].iter().take_while(move |record| record.at == at)
     }
@@ -367,7 +366,7 @@ impl<'g> ViolationContext<'g> {
     }
 
     /// Whether a fault affected the node of this record at that moment.
-    fn was_affected_at(&self, record: &Event) -> bool {
+    fn was_affected_at(&self, record: &Record) -> bool {
         let index = record.address.and_then(|address| self.run.plan.cluster.index_of(address));
         let injected_faults = self.run.injected_faults.iter().filter(|injected| injected.at == record.at);
         index.is_some_and(|index| injected_faults.into_iter().any(|injected| injected.on.contains(&index)))
@@ -402,6 +401,6 @@ pub(super) fn operation(id: OperationId, run: &TracedRun<'_>) -> (Time, String) 
     }
 }
 
-fn is_of_node(record: &Event) -> bool {
+fn is_of_node(record: &Record) -> bool {
     record.address.is_some_and(|address| address.node().is_some())
 }

@@ -2,10 +2,10 @@
 
 use stormglass_core::history::{OperationId, Outcome};
 use stormglass_core::id::Address;
-use stormglass_core::internal::event::Details;
 use stormglass_core::numbered::sort_by_key;
 use stormglass_core::sorted::SortedSet;
 use stormglass_core::time::{Duration, Time};
+use stormglass_core::trace::Details;
 use stormglass_core::trace::Kind;
 use stormglass_core::verdict::Violation;
 use stormglass_plan::engine::InjectedFault;

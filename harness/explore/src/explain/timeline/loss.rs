@@ -1,8 +1,7 @@
 //! Finds the lost messages that explain a violation. They cause nothing, so no chain of causes leads to them.
 
-use stormglass_core::internal::event::Event;
 use stormglass_core::time::Time;
-use stormglass_core::trace::Kind;
+use stormglass_core::trace::{Kind, Record};
 use stormglass_core::verdict::Violation;
 
 use super::item::{Item, Subject};
@@ -19,7 +18,7 @@ pub(super) fn decisive(
     until: Time,
 ) -> Vec<Item> {
     let records = run.events;
-    let begins_blocked = |record: &Event| {
+    let begins_blocked = |record: &Record| {
         let mut operations = violation.operations.iter().map(|&id| run.outline.operation(id));
         record.kind == Kind::Invoke
             && operations.any(|operation| {
@@ -41,7 +40,7 @@ pub(super) fn decisive(
     losses.filter_map(|index| item(&records[parents[index]?], &records[index])).collect()
 }
 
-pub(super) fn item(send: &Event, loss: &Event) -> Option<Item> {
+pub(super) fn item(send: &Record, loss: &Record) -> Option<Item> {
     let subject = Subject::Message { from: send.address?, to: vec![send.peer?], is_lost: true };
     let text = format!("{}, {}", wording::brief(&send.text), loss.describe_drop());
     Some(Item { needed: true, ..Item::new(loss.at, subject, text) })

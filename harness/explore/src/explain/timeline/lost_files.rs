@@ -1,7 +1,7 @@
 //! Judges by its path and its time whether the loss of a file can explain a violation.
 
 use stormglass_core::history::OperationId;
-use stormglass_core::internal::event::{LostChange, SyncState};
+use stormglass_core::trace::{LostChange, SyncState};
 use stormglass_core::verdict::Violation;
 
 use super::TracedRun;

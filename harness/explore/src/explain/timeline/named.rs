@@ -5,11 +5,10 @@
 use std::cmp::Reverse;
 
 use stormglass_core::history::OperationId;
-use stormglass_core::internal::event::Event;
 use stormglass_core::random::CausalId;
 use stormglass_core::sorted::SortedSet;
 use stormglass_core::time::{Duration, Time};
-use stormglass_core::trace::Kind;
+use stormglass_core::trace::{Kind, Record};
 use stormglass_core::verdict::Violation;
 use stormglass_plan::engine::InjectedFault;
 
@@ -74,12 +73,12 @@ fn operations(summary: &str, run: &TracedRun<'_>, violated_at: Time) -> SortedSe
 }
 
 /// Of the events at a time, the one that shares the most words with the summary is meant. The time of a fault means that fault.
-fn events(summary: &str, records: &[Event], faults: &[&InjectedFault]) -> SortedSet<usize> {
+fn events(summary: &str, records: &[Record], faults: &[&InjectedFault]) -> SortedSet<usize> {
     let meant = |word: &String| {
         let is_fault = faults.iter().any(|injected| injected.at.to_string() == *word);
         let at = Time::ZERO + word.parse::<Duration>().ok().filter(|_| !is_fault)?;
         // Times are printed in milliseconds.
-        let distance = |record: &Event| record.at.since(at).max(at.since(record.at)).as_millis();
+        let distance = |record: &Record| record.at.since(at).max(at.since(record.at)).as_millis();
         let from = records.partition_point(|record| record.at < at && distance(record) > 0);
         let near = (from..records.len()).take_while(|&index| distance(&records[index]) == 0);
         let shared = |index: usize| {

@@ -1,17 +1,16 @@
 //! The messages that take the place of events in the timeline of a system that emits none.
 
-use stormglass_core::internal::event::Event;
 use stormglass_core::sorted::SortedSet;
-use stormglass_core::trace::Kind;
+use stormglass_core::trace::{Kind, Record};
 
-pub(super) fn stand_in(records: &[Event]) -> bool {
-    let is_between_nodes = |it: &Event| it.kind == Kind::Deliver && ends(it).is_some();
+pub(super) fn stand_in(records: &[Record]) -> bool {
+    let is_between_nodes = |it: &Record| it.kind == Kind::Deliver && ends(it).is_some();
     records.iter().all(|record| record.kind != Kind::Event) && records.iter().any(is_between_nodes)
 }
 
 /// The indexes of the messages between nodes that tell their receiver something new, and of the first loss of each that
 /// never arrives.
-pub(super) fn of(records: &[Event], parents: &[Option<usize>]) -> SortedSet<usize> {
+pub(super) fn of(records: &[Record], parents: &[Option<usize>]) -> SortedSet<usize> {
     let (mut heard, mut news) = (SortedSet::new(), SortedSet::new());
     for kind in [Kind::Deliver, Kind::Drop] {
         for (index, parent) in
@@ -24,6 +23,6 @@ pub(super) fn of(records: &[Event], parents: &[Option<usize>]) -> SortedSet<usiz
     news
 }
 
-fn ends(record: &Event) -> Option<[u32; 2]> {
+fn ends(record: &Record) -> Option<[u32; 2]> {
     Some([record.address?.node()?.0, record.peer?.node()?.0])
 }

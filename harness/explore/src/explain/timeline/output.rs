@@ -4,10 +4,10 @@
 //! words tell of a loss or an error, and if its host has a part in the violation.
 
 use stormglass_core::id::Address;
-use stormglass_core::internal::event::Event;
 use stormglass_core::numbered::sort_by_key;
 use stormglass_core::sorted::SortedMap;
 use stormglass_core::time::{Duration, Time};
+use stormglass_core::trace::Record;
 use stormglass_core::verdict::Violation;
 use stormglass_plan::internal::secrets;
 use stormglass_subject::internal::log_lines;
@@ -30,7 +30,7 @@ const BURST: Duration = Duration::from_millis(20);
 
 struct Candidate<'r> {
     index: usize,
-    record: &'r Event,
+    record: &'r Record,
     text: &'r str,
     kind: String,
     weight: i32,
@@ -39,7 +39,7 @@ struct Candidate<'r> {
 /// Adds lines from the time that a timeline covers, or from before its only moment, until it has `most`.
 pub(super) fn add_to(
     timeline: &mut Vec<Item>,
-    output: &[(&Event, &str)],
+    output: &[(&Record, &str)],
     violation: &Violation,
     run: &TracedRun<'_>,
     most: usize,
@@ -66,8 +66,7 @@ pub(super) fn add_to(
     }
     candidates.retain(|candidate| candidate.record.at >= from);
     let shown = timeline.iter().filter(|item| item.conflicting).flat_map(|item| item.subject.hosts());
-    let involved: Vec<_> =
-        shown.filter_map(|host| host.node()).chain(accused(violation, run.details)).collect();
+    let involved: Vec<_> = shown.filter_map(|host| host.node()).chain(accused(violation)).collect();
     for candidate in &mut candidates {
         let is_involved =
             candidate.record.address.and_then(Address::node).is_some_and(|node| involved.contains(&node));

@@ -3,9 +3,8 @@
 use std::cmp::Reverse;
 
 use stormglass_core::history::OperationId;
-use stormglass_core::internal::event::Event;
 use stormglass_core::sorted::SortedSet;
-use stormglass_core::trace::Kind;
+use stormglass_core::trace::{Kind, Record};
 use stormglass_core::verdict::Violation;
 
 use super::{TracedRun, wording};
@@ -54,7 +53,7 @@ impl Path {
 }
 
 /// A record and its causes, over at most this many messages.
-pub(super) fn chain(start: usize, most: usize, records: &[Event], parents: &[Option<usize>]) -> Vec<usize> {
+pub(super) fn chain(start: usize, most: usize, records: &[Record], parents: &[Option<usize>]) -> Vec<usize> {
     let (mut chain, mut index, mut hops) = (Vec::new(), start, 0);
     loop {
         chain.push(index);
@@ -79,7 +78,7 @@ pub(super) fn answer(id: OperationId, run: &TracedRun<'_>) -> Option<usize> {
     let (records, last) = (run.events, run.outline.operation(id));
     let at = last.completed?.at;
     let is_answer =
-        |record: &Event| record.kind == Kind::Complete && record.address == Some(last.client.into());
+        |record: &Record| record.kind == Kind::Complete && record.address == Some(last.client.into());
     let from = records.partition_point(|record| record.at < at);
     (from..records.len())
         .take_while(|&index| records[index].at == at)
@@ -88,9 +87,9 @@ pub(super) fn answer(id: OperationId, run: &TracedRun<'_>) -> Option<usize> {
 
 /// The event at which a monitor reported the violation, and earlier equal events, such as two nodes that became leader
 /// of one term.
-fn shown(violation: &Violation, records: &[Event], parents: &[Option<usize>]) -> SortedSet<usize> {
+fn shown(violation: &Violation, records: &[Record], parents: &[Option<usize>]) -> SortedSet<usize> {
     if violation.check == PANIC {
-        let is_step = |record: &Event| {
+        let is_step = |record: &Record| {
             matches!(record.kind, Kind::Deliver | Kind::Timer | Kind::Sync | Kind::Start | Kind::Invoke)
         };
         let Some(step) = records.iter().rposition(is_step) else { return SortedSet::new() };
@@ -125,7 +124,7 @@ fn shown(violation: &Violation, records: &[Event], parents: &[Option<usize>]) ->
 }
 
 /// The text of an event with the name of its node.
-pub(super) fn words(record: &Event) -> String {
+pub(super) fn words(record: &Record) -> String {
     let address = record.address.map(|address| address.to_string()).unwrap_or_default();
     format!("{address} {}", wording::event(&record.text))
 }

@@ -1,8 +1,8 @@
 //! Selects the preemptions that a timeline shows: the last ones before the violation, and first those during its operations.
 
 use stormglass_core::history::OperationId;
-use stormglass_core::internal::event::Event;
 use stormglass_core::numbered::sort_by_key;
+use stormglass_core::trace::Record;
 use stormglass_core::verdict::Violation;
 
 use super::item::{Item, Subject};
@@ -13,18 +13,19 @@ const LINES: usize = 3;
 const OPEN: usize = 2;
 
 /// Adds a line for each of a few different places.
-pub(super) fn add_to(timeline: &mut Vec<Item>, all: &[&Event], violation: &Violation, run: &TracedRun<'_>) {
+pub(super) fn add_to(timeline: &mut Vec<Item>, all: &[&Record], violation: &Violation, run: &TracedRun<'_>) {
     let Some(until) = timeline.last().map(|line| line.at) else { return };
     let mut conflicting: Vec<_> = violation.operations.iter().map(|&id| run.outline.operation(id)).collect();
     sort_by_key(&mut conflicting, |it| it.invoked.at);
     // The last operation usually only reveals the harm that was done during an earlier one.
-    let rank = |record: &Event| {
+    let rank = |record: &Record| {
         let during = conflicting
             .iter()
             .position(|it| it.invoked.at <= record.at && it.completed.is_none_or(|end| record.at <= end.at));
         during.map_or(2, |index| u8::from(index + 1 == conflicting.len()))
     };
-    let mut candidates: Vec<&Event> = all.iter().copied().filter(|record| record.at <= until).rev().collect();
+    let mut candidates: Vec<&Record> =
+        all.iter().copied().filter(|record| record.at <= until).rev().collect();
     sort_by_key(&mut candidates, |record| rank(record));
     if let Some(first) = candidates.first() {
         let is_open = |id: &OperationId| {

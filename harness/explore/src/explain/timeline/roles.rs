@@ -1,9 +1,8 @@
 //! The changes of roles that a timeline shows.
 
-use stormglass_core::internal::event::{Event, Note};
 use stormglass_core::sorted::SortedMap;
 use stormglass_core::system::Role;
-use stormglass_core::trace::Kind;
+use stormglass_core::trace::{Kind, Note, Record};
 
 use super::wording;
 
@@ -13,7 +12,7 @@ const SHOWN: usize = 6;
 const ROUTINE: [Role; 3] = [Role::MEMBER, Role::FOLLOWER, Role::CANDIDATE];
 
 /// The indexes of the records that tell them: an event that names the role, or else the kernel's own record.
-pub(super) fn changes(records: &[Event]) -> Vec<usize> {
+pub(super) fn changes(records: &[Record]) -> Vec<usize> {
     let (mut is_special, mut changes) = (SortedMap::new(), Vec::new());
     for (index, record) in records.iter().enumerate() {
         if record.kind == Kind::Start {
@@ -23,7 +22,7 @@ pub(super) fn changes(records: &[Event]) -> Vec<usize> {
         let is = ROUTINE.iter().all(|routine| routine.0 != role);
         if is_special.insert(record.address, is).unwrap_or(false) || is {
             let mut step = (0..index).rev().take_while(|&earlier| records[earlier].at == record.at);
-            let tells = |it: &Event| {
+            let tells = |it: &Record| {
                 (it.kind, it.cause) == (Kind::Event, record.cause) && wording::event(&it.text).contains(role)
             };
             changes.push(step.find(|&earlier| tells(&records[earlier])).unwrap_or(index));

@@ -1,8 +1,8 @@
 //! Finds the log lines after which faults began.
 
 use stormglass_core::id::Address;
-use stormglass_core::internal::event::Event;
 use stormglass_core::time::{Duration, Time};
+use stormglass_core::trace::Record;
 use stormglass_plan::trigger::{NodeEvent, Trigger};
 
 use super::TracedRun;
@@ -17,7 +17,7 @@ const TRIGGERS: &str = "   ← triggers a fault";
 ///
 /// Minimizing can replace a trigger with a time, so a line that the scenario watches for also counts shortly before any other fault.
 pub(super) fn lines(
-    output: &[(&Event, &str)],
+    output: &[(&Record, &str)],
     shown: &[Time],
     run: &TracedRun<'_>,
 ) -> Vec<(usize, &'static str)> {

@@ -1,10 +1,9 @@
 //! Follows the requests of operations from node to node, in the text of messages.
 
 use stormglass_core::history::OperationId;
-use stormglass_core::internal::event::Event;
 use stormglass_core::sorted::{SortedMap, SortedSet};
 use stormglass_core::time::Duration;
-use stormglass_core::trace::Kind;
+use stormglass_core::trace::{Kind, Record};
 
 use super::TracedRun;
 use super::wording::mentions;
@@ -16,7 +15,7 @@ const STALE: Duration = Duration::from_millis(100);
 /// The indexes of the records that tell the way of operations that change something: the first loss before a node that it never reaches,
 /// and an arrival after a much later message, which may undo something. If no events tell it, also the first arrival at each node.
 pub(super) fn carriers(
-    records: &[Event],
+    records: &[Record],
     parents: &[Option<usize>],
     run: &TracedRun<'_>,
     shown: &[OperationId],

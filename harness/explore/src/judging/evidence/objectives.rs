@@ -2,8 +2,8 @@
 
 use stormglass_availability::internal::cut_off_waits;
 use stormglass_availability::{Bounds, MeasurementSettings, Measures};
-use stormglass_core::figure::Figure;
-use stormglass_core::internal::evidence::{Finding, Topic, Witness};
+use stormglass_core::counts::Counts;
+use stormglass_core::evidence::{Finding, Topic, Witness};
 use stormglass_core::time::Time;
 use stormglass_core::verdict::Verdict;
 use stormglass_subject::internal::CUT_OFF;
@@ -67,11 +67,11 @@ pub fn each_bound(bounds: &Bounds) -> Vec<Bound> {
     all.into_iter().flatten().collect()
 }
 
-pub(super) fn record(trial: &Trial, judged: &JudgedRun, incidents: &[Incident], figures: &mut Vec<Figure>) {
+pub(super) fn record(trial: &Trial, judged: &JudgedRun, incidents: &[Incident], counts: &mut Counts) {
     let seed = trial.own_seed().0;
     let failed = || judged.verdicts.iter().filter(|it| it.check() == AVAILABILITY.name);
     for Bound { key, alone, .. } in trial.plan.availability.iter().flat_map(each_bound) {
-        let mut claim = Topic::Objective.claim(key, figures);
+        let mut claim = Topic::Objective.claim(key, counts);
         let Some(Ok(measures)) = &judged.measures else {
             claim.lacking(1, "runs that could not be measured");
             continue;

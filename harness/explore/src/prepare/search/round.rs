@@ -2,7 +2,6 @@
 
 use std::sync::{Arc, OnceLock};
 
-use stormglass_core::figure::Figure;
 use stormglass_core::numbered::sort_by_key;
 use stormglass_core::random::{Seed, mix};
 use stormglass_core::system::Role;
@@ -22,6 +21,7 @@ use super::recipes::{self, Recipe};
 use super::tries::{Ground, Site};
 use crate::prepare::gentler::{is_disk_error, make_reliable};
 use crate::prepare::{PlanSource, Prepared, Trial};
+use crate::report::Remarks;
 
 /// When all else is done, each try is repeated at this many other points of its class.
 const REPEATS: usize = 3;
@@ -56,7 +56,7 @@ pub(crate) struct Try {
 #[derive(Default)]
 pub(crate) struct Outcome {
     /// If it has passed: what the sweep must mention.
-    pub(crate) passed: Option<Vec<Figure>>,
+    pub(crate) passed: Option<Remarks>,
     /// The classes that the calm run lacks.
     pub(crate) classes: Vec<Class>,
 }

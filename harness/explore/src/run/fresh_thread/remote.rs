@@ -6,7 +6,6 @@ use std::sync::Arc;
 use stormglass_core::clock::LocalClock;
 use stormglass_core::disk::Disk;
 use stormglass_core::id::{Address, NodeId};
-use stormglass_core::internal::event::Event;
 use stormglass_core::metric::Metric;
 use stormglass_core::milestone::Milestone;
 use stormglass_core::sorted::SortedMap;
@@ -170,20 +169,6 @@ impl Simulation for RemoteSimulation {
 
     fn take_records(&mut self) -> Vec<Record> {
         self.change(|it| it.take_records())
-    }
-
-    fn take_events(&mut self) -> Vec<Event> {
-        self.change(|it| it.take_events())
-    }
-
-    fn finish_into(self: Box<Self>, events: &mut Vec<Event>) -> FinishedRun {
-        let (index, copier) = (self.index, self.copier);
-        let run;
-        (run, *events) = self.call(move |all| {
-            let (simulation, mut events) = (all[index].take().expect("a simulation ends once"), Vec::new());
-            (send(simulation.finish_into(&mut events), copier), events)
-        });
-        run()
     }
 
     fn snapshot(&self, address: Address) -> Option<HostSnapshot> {

@@ -5,11 +5,11 @@
 use std::sync::Arc;
 
 use stormglass_core::id::NodeId;
-use stormglass_core::internal::event::{HostState, Note};
 use stormglass_core::numbered::sort_by_number;
 use stormglass_core::random::Draws;
 use stormglass_core::sorted::SortedMap;
 use stormglass_core::system::Role;
+use stormglass_core::trace::{HostState, Note};
 use stormglass_plan::fault::Target;
 use stormglass_plan::fault::TargetNode;
 use stormglass_plan::plan::OpenPlan;

@@ -2,7 +2,6 @@
 
 mod client_death;
 mod commands;
-mod compat;
 mod inputs;
 pub(crate) mod programs;
 pub(crate) mod rewinding;

@@ -19,7 +19,7 @@ use std::sync::{Arc, Mutex, OnceLock, PoisonError};
 use stormglass_core::time::Time;
 use stormglass_explore::Report;
 use stormglass_explore::internal::resilience::{Experiment, Resilience};
-use stormglass_explore::internal::{Conducted, HostNames, Lab, Look, Survey};
+use stormglass_explore::internal::{Conducted, Lab, Look, Survey};
 use stormglass_subject::Simulation;
 
 use crate::system::clients::users::check;
@@ -140,7 +140,7 @@ impl Survey for StackSurvey {
             None => self.run(lab, design, setting),
         };
         let (Run { setting, report, observed }, mut warnings) = self.confirm(lab, design, first);
-        let verdict = HostNames::of(&report).verdict(&report.verdict);
+        let verdict = report.host_names.verdict(&report.verdict);
         let (mut measured, mut tests, mut story) = Default::default();
         if let Some(observed) = observed {
             story = story::of_experiment(&observed, &setting.title, &verdict);

@@ -1,6 +1,5 @@
 //! Assertions through the library, the files and the shell, and the other judges that need no built-in workload.
 
-use stormglass_core::figure::Key;
 use stormglass_core::random::Seed;
 use stormglass_explore::Report;
 use stormglass_plan::engine::Tracing;
@@ -12,10 +11,7 @@ fn asserting(script: &str) -> Report {
 }
 
 fn conditions(report: &Report) -> Vec<(String, bool)> {
-    let reached = |it: &stormglass_core::figure::Figure| {
-        if let Key::Reached(_, name) = it.key() { Some((name.to_owned(), it.value > 0.0)) } else { None }
-    };
-    report.figures.iter().filter_map(reached).collect()
+    report.counts.reached.iter().map(|(_, name, held)| (name.clone(), *held)).collect()
 }
 
 fn record(kind: &str, hit: bool, must_hit: bool, holds: bool) -> String {
@@ -193,5 +189,5 @@ fn a_checker_of_the_user_reads_the_history() {
 #[test]
 fn records_that_are_moved_into_place_cause_a_warning() {
     let report = asserting("echo '{}' > new; mv new sdk.jsonl");
-    assert!(report.figures.iter().any(|it| it.name.contains("assertions do not see")));
+    assert!(report.counts.cases.iter().any(|(text, _)| text.contains("assertions do not see")));
 }

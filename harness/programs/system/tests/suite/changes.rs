@@ -99,11 +99,7 @@ fn a_node_that_is_down_misses_a_command_but_starts_in_the_new_version() {
          change = [{ at = '1.5s', on = 'n1', run = ['echo', 'ran'] }, { at = '1.5s', on = 'n1', restart = 'new' }]",
     );
     assert_eq!(lines(&report, "n1 "), ["n1 starts 0 new", "n1 starts 0 old"]);
-    let excused = report
-        .figures
-        .iter()
-        .find(|figure| figure.name.contains("changes-happen") && figure.name.contains("excused"));
-    assert!(excused.is_some(), "{:?}", report.figures);
+    assert!(report.counts.cases_of("changes-happen").any(|it| it.excused > 0), "{:?}", report.counts);
 }
 
 #[test]

@@ -132,7 +132,7 @@ fn a_written_exchange_that_meets_no_request_has_had_no_target() {
         let keys = format!("action = 'lose-answer', request = '{request}'");
         let report =
             run_with(HTTP, &format!("{{ at = '1s', lasts = '1s', inject.exchange = {{ {keys} }} }}"));
-        let targets = report.figures.iter().filter(|it| it.name.contains("fault[0]")).map(|it| it.value);
-        assert_eq!(targets.sum::<f64>() > 0.0, has_target, "{request}");
+        let targets = report.counts.cases_of("fault[0]").map(|it| it.judged + it.excused);
+        assert_eq!(targets.sum::<u64>() > 0, has_target, "{request}");
     }
 }

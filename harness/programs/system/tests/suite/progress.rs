@@ -30,8 +30,9 @@ while True:
     )
 }
 
-fn figure(report: &Report, name: &str) -> f64 {
-    report.figures.iter().find(|figure| figure.name == name).map_or(0.0, |figure| figure.value)
+/// How many cases of this kind a check has judged, and how many it has excused.
+fn cases(report: &Report, check: &str, of: &str) -> (u64, u64) {
+    report.counts.cases_of(check).find(|it| it.of == of).map_or((0, 0), |it| (it.judged, it.excused))
 }
 
 #[test]
@@ -46,7 +47,7 @@ fn the_requests_that_show_a_dead_server_count_as_judged() {
     let fault = "fault = [{ at = '1500ms', lasts = '100ms', inject.pause.target = 'all' }]";
     let report = run(&format!("{fault}\n{}", server("", "time.monotonic() > began + 1.4")));
     assert!(violated(&report).contains(&"recovers"));
-    assert!(figure(&report, "recovers: requests judged") > 0.0);
+    assert!(cases(&report, "recovers", "requests").0 > 0);
 }
 
 #[test]
@@ -58,10 +59,9 @@ fn a_run_without_any_success_names_the_most_frequent_error() {
 #[test]
 fn a_fault_before_the_clients_begin_is_excused() {
     let fault = "fault = [{ at = '1500ms', lasts = '100ms', inject.pause.target = 'all' }]";
-    for (before, expected) in [("", (1.0, 0.0)), ("time.sleep(2)", (0.0, 1.0))] {
+    for (before, expected) in [("", (1, 0)), ("time.sleep(2)", (0, 1))] {
         let report = run(&format!("{fault}\n{}", server(before, "False")));
-        let count = |kind| figure(&report, &format!("faults-meet-clients: faults {kind}"));
-        assert_eq!((count("judged"), count("excused")), expected, "{before}");
+        assert_eq!(cases(&report, "faults-meet-clients", "faults"), expected, "{before}");
     }
 }
 
@@ -91,7 +91,7 @@ fn an_error_of_the_disk_explains_neither_a_late_exit_nor_a_wrong_address() {
              command = ['sh', '-c', 'sleep 1.01; mkdir new || {{ {reaction}; }}; sleep 99']"
         ));
         assert_eq!(violated(&report).len(), expected, "{reaction}");
-        assert_eq!(figure(&report, "keeps-running: events excused"), 1.0 - expected as f64, "{reaction}");
+        assert_eq!(cases(&report, "keeps-running", "events").1, 1 - expected as u64, "{reaction}");
     }
 }
 

@@ -35,7 +35,7 @@ fn the_page_has_the_whole_log_and_whole_chains_of_causes() {
     let has_routine = |records: &[Record]| records.iter().any(|record| is_routine(&record.text));
     assert!(has_routine(&report.trace.as_ref().unwrap().records) && !has_routine(records));
     assert_eq!(
-        records.iter().filter(|record| record.kind == Kind::Log && !record.is_note()).count(),
+        records.iter().filter(|record| record.kind == Kind::Log && record.note().is_none()).count(),
         log(&report).len()
     );
     let needs_cause = |record: &Record| matches!(record.kind, Kind::Send | Kind::Deliver | Kind::Complete);
@@ -119,12 +119,10 @@ fn a_pattern_is_reached_if_a_line_of_the_log_matches_it() {
     let command = "command = ['/bin/sh', '-c', 'echo sent snapshot 7; sleep 99']";
     let reached = |patterns: &str| {
         let report = run(&format!("program.db = {{ nodes = 2, {command}, sometimes = [{patterns}] }}"));
-        let figures = report.figures.into_iter().filter(|figure| figure.name.starts_with("sometimes"));
-        (report.digest, figures.map(|figure| format!("{} {}", figure.name, figure.value)).collect::<Vec<_>>())
+        (report.digest, Vec::from_iter(report.counts.reached.into_iter().map(|(_, name, held)| (name, held))))
     };
-    let (digest, figures) = reached("'snapshot [0-9]', 'compacted'");
-    let expected =
-        ["sometimes: db logs `snapshot [0-9]` reached 1", "sometimes: db logs `compacted` reached 0"];
-    assert_eq!(figures, expected);
+    let (digest, conditions) = reached("'snapshot [0-9]', 'compacted'");
+    let expected = [("db logs `snapshot [0-9]`".to_owned(), true), ("db logs `compacted`".to_owned(), false)];
+    assert_eq!(conditions, expected);
     assert_eq!(reached(""), (digest, Vec::new()));
 }

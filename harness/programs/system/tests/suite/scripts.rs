@@ -125,7 +125,13 @@ fn a_cancelled_wait_does_not_fail_the_script() {
 #[test]
 fn an_abandoned_wait_causes_a_warning() {
     let report = run(&counters(), "s --at test.sh:1 log db never & sleep 1");
-    assert!(report.figures.iter().any(|it| it.name.contains("has ended before its wait at test.sh:1 did")));
+    assert!(
+        report
+            .counts
+            .cases
+            .iter()
+            .any(|(text, _)| text.contains("has ended before its wait at test.sh:1 did"))
+    );
 }
 
 #[test]

@@ -88,7 +88,7 @@ fn a_policy_allows_exits_but_no_crashes() {
         let report = run(&shell("db", &once(end), &format!("{keys}\n{HEALTH}")));
         assert_eq!(violated(&report), expected, "{end} {keys}");
         assert_eq!(
-            report.figures.iter().any(|it| it.name.contains("only `restart` has brought it back")),
+            report.counts.cases.iter().any(|(text, _)| text.contains("only `restart` has brought it back")),
             expected.is_empty(),
             "{end} {keys}"
         );
@@ -167,13 +167,16 @@ fn services_are_counted_whatever_the_checks_are() {
         shell("job", "true", "restart = 'no'"),
     ];
     let report = run(&format!("{FIXED}checks = ['becomes-ready']\n{}", groups.concat()));
-    let counts = report.figures.iter().filter(|it| it.name.starts_with("evidence|service|"));
+    let counts =
+        report.counts.evidence.iter().filter(|(it, _)| it.topic == stormglass_core::evidence::Topic::Service);
     assert_eq!(
-        Vec::from_iter(counts.map(|it| format!("{} {}", it.name, it.value))),
+        Vec::from_iter(
+            counts.map(|(it, count)| format!("{}: {count} {:?} {}", it.claim, it.finding, it.cases))
+        ),
         [
-            "evidence|service|judged|members running at the end|service db 1",
-            "evidence|service|exempt|members not ready at the end|service db 1",
-            "evidence|service|judged|jobs finished|service job 1"
+            "service db: 1 Judged members running at the end",
+            "service db: 1 Exempt members not ready at the end",
+            "service job: 1 Judged jobs finished"
         ]
     );
 }

@@ -134,6 +134,6 @@ fn a_driver_without_a_timeout_learns_that_its_server_has_lost_power() {
 fn drivers_that_only_hang_cause_a_warning() {
     for (script, warns) in [("sleep 999", true), ("true", false)] {
         let report = run(&with_commands("", &[("a/parallel_driver_1", script), ("a/eventually_1", "true")]));
-        assert_eq!(report.figures.iter().any(|it| it.name.contains("does it hang?")), warns);
+        assert_eq!(report.counts.cases.iter().any(|(text, _)| text.contains("does it hang?")), warns);
     }
 }

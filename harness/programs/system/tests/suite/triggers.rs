@@ -47,8 +47,8 @@ fn a_fault_whose_event_does_not_happen_in_time_has_no_target() {
         ["kind = 'failed-sync'", "kind = 'condition', name = 'mistyped'", "kind = 'rename', delay = '2s'"]
     {
         let report = crash_after(event, "");
-        let targets = report.figures.iter().find(|figure| figure.name == "fault[0]: targets judged");
-        assert_eq!((crashed(&report), targets.map(|figure| figure.value)), (None, Some(0.0)), "{event}");
+        let targets = report.counts.cases_of("fault[0]").next();
+        assert_eq!((crashed(&report), targets.map(|it| it.judged)), (None, Some(0)), "{event}");
     }
 }
 

@@ -3,12 +3,12 @@
 use std::fmt;
 use std::panic::Location;
 
+use stormglass_core::counts::Counts;
 use stormglass_core::coverage::Coverage;
-use stormglass_core::figure::Figure;
 use stormglass_core::internal::WARNED;
 use stormglass_core::prelude::*;
+use stormglass_core::verdict::ViolationDetails;
 use stormglass_core::verdict::describe_location;
-use stormglass_plan::internal::ViolationDetails;
 use stormglass_plan::internal::script::{ABOUT, CHECK, TASKS_LEFT};
 
 use crate::sim::events::Event;
@@ -76,12 +76,10 @@ impl<S: System<Event = Event>> Monitor<S> for ScriptMonitor {
         Some(Coverage::new("runs", self.has_ended.into(), 0))
     }
 
-    fn figures(&self) -> Vec<Figure> {
-        let mut figures = Vec::new();
+    fn add_counts(&self, counts: &mut Counts) {
         if self.leaves_tasks {
-            Coverage::new(WARNED, 0, 1).add_to(TASKS_LEFT, &mut figures);
+            Coverage::new(WARNED, 0, 1).add_to(TASKS_LEFT, counts);
         }
-        figures
     }
 }
 

@@ -1,14 +1,14 @@
 //! The check of the assertions that programs report.
 
+use stormglass_core::counts::Counts;
 use stormglass_core::coverage::Coverage;
-use stormglass_core::figure::Figure;
+use stormglass_core::evidence::Topic;
 use stormglass_core::id::{Address, ClientId, NodeId};
-use stormglass_core::internal::evidence::Topic;
 use stormglass_core::monitor::{Monitor, View};
 use stormglass_core::sorted::SortedMap;
 use stormglass_core::time::Time;
+use stormglass_core::verdict::ViolationDetails;
 use stormglass_core::verdict::{Verdict, Violation};
-use stormglass_plan::internal::ViolationDetails;
 
 use super::system::CheckedSystem;
 use crate::system::host::event::Event;
@@ -65,15 +65,13 @@ impl<S: CheckedSystem> Monitor<S> for AssertionsHold {
         }
     }
 
-    fn figures(&self) -> Vec<Figure> {
-        let mut figures = Vec::new();
+    fn add_counts(&self, counts: &mut Counts) {
         for (assertion, &has_held) in self.0.iter() {
             Topic::Assertion
-                .claim(assertion, &mut figures)
+                .claim(assertion, counts)
                 .judged(has_held.into(), "runs")
                 .exempt((!has_held).into(), "runs in which it was false");
         }
-        figures
     }
 
     fn coverage(&self) -> Option<Coverage> {

@@ -2,11 +2,11 @@
 
 use std::collections::BTreeMap;
 
+use stormglass_core::counts::Counts;
 use stormglass_core::coverage::Coverage;
+use stormglass_core::evidence::Topic;
 use stormglass_core::excuse::Harm;
-use stormglass_core::figure::Figure;
 use stormglass_core::id::NodeId;
-use stormglass_core::internal::evidence::{Finding, Topic};
 use stormglass_core::monitor::{KnownFault, Monitor, View};
 use stormglass_core::time::Time;
 use stormglass_core::verdict::Verdict;
@@ -102,17 +102,18 @@ impl<S: CheckedSystem> Monitor<S> for ChangesHappen {
         missed.chain(stuck).next().map_or(Verdict::Ok, |why| Verdict::unknown(CHECK, why))
     }
 
-    fn figures(&self) -> Vec<Figure> {
-        let mut figures = Vec::new();
+    fn add_counts(&self, counts: &mut Counts) {
         for (index, &done) in self.done.iter().enumerate() {
             let name = format!("change[{index}]");
-            let mut claim = Topic::Fault.claim(&name, &mut figures);
-            claim.judged_or(done, "steps", "runs in which a fault or the end of the run prevented it");
+            Topic::Fault.claim(&name, counts).judged_or(
+                done,
+                "steps",
+                "runs in which a fault or the end of the run prevented it",
+            );
             for (_, at) in self.moments.iter().filter(|it| it.0 == index) {
-                claim.add(Finding::Moment, at.as_nanos(), "");
+                counts.steps.push((name.clone(), *at));
             }
         }
-        figures
     }
 
     fn coverage(&self) -> Option<Coverage> {

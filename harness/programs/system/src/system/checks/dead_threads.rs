@@ -2,8 +2,8 @@
 
 use std::collections::BTreeMap;
 
+use stormglass_core::counts::Counts;
 use stormglass_core::coverage::Coverage;
-use stormglass_core::figure::Figure;
 use stormglass_core::id::NodeId;
 use stormglass_core::time::{Duration, Time};
 use stormglass_explore::report::WARNED;
@@ -65,12 +65,12 @@ impl DeadThreads {
         }
     }
 
-    pub(super) fn add_to(&self, node: NodeId, group: &str, figures: &mut Vec<Figure>) {
+    pub(super) fn add_to(&self, node: NodeId, group: &str, counts: &mut Counts) {
         for message in self.messages.get(&node).into_iter().flat_map(BTreeMap::keys) {
             let text = format!(
                 "in `{group}`, an uncaught error has ended a thread or a task, which only `never` would forbid; its message: {message}"
             );
-            Coverage::new(WARNED, 0, 1).add_to(&text, figures);
+            Coverage::new(WARNED, 0, 1).add_to(&text, counts);
         }
     }
 }

@@ -2,8 +2,8 @@
 
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 
+use stormglass_core::counts::Counts;
 use stormglass_core::coverage::Coverage;
-use stormglass_core::figure::Figure;
 use stormglass_core::id::Address;
 use stormglass_explore::report::WARNED;
 
@@ -51,11 +51,11 @@ impl ExcusedExits {
         }
     }
 
-    pub(super) fn add_to(&self, figures: &mut Vec<Figure>) {
+    pub(super) fn add_to(&self, counts: &mut Counts) {
         for (kind, lines) in &self.exits {
             lines
                 .iter()
-                .for_each(|last| Coverage::new(WARNED, 0, 1).add_to(&format!("{kind}; {last}"), figures));
+                .for_each(|last| Coverage::new(WARNED, 0, 1).add_to(&format!("{kind}; {last}"), counts));
         }
     }
 }

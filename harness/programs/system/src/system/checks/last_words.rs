@@ -4,8 +4,8 @@ use std::collections::{BTreeMap, VecDeque};
 
 use stormglass_core::id::NodeId;
 use stormglass_core::time::{Duration, Time};
+use stormglass_core::verdict::ViolationDetails;
 use stormglass_linux::Exit;
-use stormglass_plan::internal::ViolationDetails;
 use stormglass_subject::internal::log_lines;
 
 use crate::system::host::event::Event;

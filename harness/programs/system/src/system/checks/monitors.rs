@@ -21,13 +21,14 @@
 
 use std::sync::Arc;
 
+use stormglass_core::counts::Counts;
 use stormglass_core::coverage::Coverage;
 use stormglass_core::figure::Figure;
 use stormglass_core::id::{Address, ClientId, NodeId};
 use stormglass_core::monitor::{Monitor, View};
 use stormglass_core::time::Time;
+use stormglass_core::verdict::ViolationDetails;
 use stormglass_core::verdict::{Verdict, Violation};
-use stormglass_plan::internal::ViolationDetails;
 use stormglass_subject::internal::log_lines;
 
 use super::changes::ChangesHappen;
@@ -74,7 +75,7 @@ pub(crate) fn of<S: CheckedSystem>(settings: &Arc<SystemSettings>) -> Vec<Box<dy
         Box::new(Limits {
             warnings: Warnings::new(settings),
             services: Services::new(settings),
-            stack: stack::StackFigures::default(),
+            stack: stack::StackCounts::default(),
             messages: None,
         }),
     ];
@@ -274,7 +275,7 @@ impl<S: CheckedSystem> Monitor<S> for ReadableAnswers {
 struct Limits {
     warnings: Warnings,
     services: Services,
-    stack: stack::StackFigures,
+    stack: stack::StackCounts,
     messages: Option<Figure>,
 }
 
@@ -314,12 +315,12 @@ impl<S: CheckedSystem> Monitor<S> for Limits {
     }
 
     fn figures(&self) -> Vec<Figure> {
-        self.warnings
-            .figures()
-            .into_iter()
-            .chain(self.services.figures())
-            .chain(self.stack.figures())
-            .chain(self.messages.clone())
-            .collect()
+        self.warnings.figures().into_iter().chain(self.messages.clone()).collect()
+    }
+
+    fn add_counts(&self, counts: &mut Counts) {
+        self.warnings.add_counts(counts);
+        self.services.add_counts(counts);
+        self.stack.add_counts(counts);
     }
 }

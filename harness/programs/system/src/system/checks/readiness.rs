@@ -2,9 +2,9 @@
 
 use std::collections::BTreeMap;
 
+use stormglass_core::counts::Counts;
 use stormglass_core::coverage::Coverage;
 use stormglass_core::excuse::Harm;
-use stormglass_core::figure::Figure;
 use stormglass_core::id::NodeId;
 use stormglass_core::internal::network::TIME_TO_NOTICE;
 use stormglass_core::monitor::{Monitor, View};
@@ -192,15 +192,13 @@ impl<S: CheckedSystem> Monitor<S> for BecomesReady {
         Verdict::Ok
     }
 
-    fn figures(&self) -> Vec<Figure> {
-        let mut figures = Vec::new();
+    fn add_counts(&self, counts: &mut Counts) {
         for &(id, group, is_fine) in &self.listeners {
             let text = format!(
                 "{id} has never listened on a port, so it may not have started; if it needs none, give `{group}` a pattern `ready`"
             );
-            Coverage::new(WARNED, is_fine.into(), (!is_fine).into()).add_to(&text, &mut figures);
+            Coverage::new(WARNED, is_fine.into(), (!is_fine).into()).add_to(&text, counts);
         }
-        figures
     }
 
     fn coverage(&self) -> Option<Coverage> {

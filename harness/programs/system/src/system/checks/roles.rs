@@ -8,9 +8,9 @@ use stormglass_core::id::NodeId;
 use stormglass_core::monitor::{KnownFault, Monitor, View};
 use stormglass_core::system::Role;
 use stormglass_core::time::Time;
+use stormglass_core::verdict::ViolationDetails;
 use stormglass_core::verdict::{Verdict, Violation};
 use stormglass_files::programs::RoleBounds;
-use stormglass_plan::internal::ViolationDetails;
 
 use super::system::CheckedSystem;
 use crate::system::host::event::Event;

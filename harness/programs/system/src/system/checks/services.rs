@@ -7,10 +7,10 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
+use stormglass_core::counts::Counts;
 use stormglass_core::coverage::Coverage;
-use stormglass_core::figure::Figure;
+use stormglass_core::evidence::Topic;
 use stormglass_core::id::{ClientId, NodeId};
-use stormglass_core::internal::evidence::Topic;
 use stormglass_core::monitor::View;
 use stormglass_core::time::Time;
 use stormglass_explore::report::WARNED;
@@ -42,7 +42,7 @@ pub(super) struct Services {
     starts: BTreeMap<NodeId, u32>,
     /// The nodes that listened on a port when they became ready. After a restart, they must become ready again.
     listeners: BTreeSet<NodeId>,
-    counts: Vec<Figure>,
+    counts: Counts,
 }
 
 impl Services {
@@ -56,7 +56,7 @@ impl Services {
             given_up: BTreeSet::new(),
             starts: BTreeMap::new(),
             listeners: BTreeSet::new(),
-            counts: Vec::new(),
+            counts: Counts::default(),
         }
     }
 
@@ -170,10 +170,9 @@ impl Services {
         }
     }
 
-    pub(super) fn figures(&self) -> Vec<Figure> {
-        let mut figures = self.counts.clone();
-        self.exits.add_to(&mut figures);
-        figures
+    pub(super) fn add_counts(&self, counts: &mut Counts) {
+        counts.add(&self.counts);
+        self.exits.add_to(counts);
     }
 
     fn layout(&self, world: &dyn View<impl CheckedSystem>) -> Layout {

@@ -1,15 +1,15 @@
 //! The checks of a stack. Its users judge it, and each of these monitors reports their findings about one rule.
 
+use stormglass_core::counts::Counts;
 use stormglass_core::coverage::Coverage;
-use stormglass_core::figure::Figure;
+use stormglass_core::evidence::Topic;
 use stormglass_core::id::{ClientId, NodeId};
-use stormglass_core::internal::evidence::Topic;
 use stormglass_core::monitor::{Monitor, View};
 use stormglass_core::time::Time;
+use stormglass_core::verdict::ViolationDetails;
 use stormglass_core::verdict::{Verdict, Violation};
 use stormglass_explore::internal::REQUESTS;
 use stormglass_explore::report::WARNED;
-use stormglass_plan::internal::ViolationDetails;
 
 use super::system::CheckedSystem;
 use crate::system::clients::users::check;
@@ -50,7 +50,7 @@ pub(super) const OBJECTIVES: &str = check::OBJECTIVES;
 
 /// Counts the requests, and collects the warnings.
 #[derive(Clone, Default)]
-pub(super) struct StackFigures(Vec<Figure>);
+pub(super) struct StackCounts(Counts);
 
 /// Those that apply with these settings; all of them without settings.
 pub(super) fn monitors<S: CheckedSystem>(settings: &SystemSettings) -> Vec<Box<dyn Monitor<S>>> {
@@ -112,7 +112,7 @@ impl<S: CheckedSystem> Monitor<S> for StackCheck {
     }
 }
 
-impl StackFigures {
+impl StackCounts {
     pub(super) fn observe(&mut self, event: &Event) {
         match event {
             Event::Stack(Finding::Warning(text)) => Coverage::new(WARNED, 0, 1).add_to(text, &mut self.0),
@@ -123,7 +123,7 @@ impl StackFigures {
         }
     }
 
-    pub(super) fn figures(&self) -> Vec<Figure> {
-        self.0.clone()
+    pub(super) fn add_counts(&self, counts: &mut Counts) {
+        counts.add(&self.0);
     }
 }

@@ -1,14 +1,14 @@
 //! The check that a container answers the requests that it has read before it stops.
 
+use stormglass_core::counts::Counts;
 use stormglass_core::coverage::Coverage;
 use stormglass_core::excuse::{Disturbance, Harm};
-use stormglass_core::figure::Figure;
 use stormglass_core::id::NodeId;
 use stormglass_core::monitor::{Monitor, View};
 use stormglass_core::time::{Duration, Time};
+use stormglass_core::verdict::ViolationDetails;
 use stormglass_core::verdict::{Verdict, Violation};
 use stormglass_explore::report::WARNED;
-use stormglass_plan::internal::ViolationDetails;
 
 use super::system::CheckedSystem;
 use crate::system::host::event::Event;
@@ -19,7 +19,7 @@ pub(super) const CHECK: &str = "stops-gracefully";
 
 #[derive(Clone, Default)]
 pub(super) struct StopsGracefully {
-    warnings: Vec<Figure>,
+    warnings: Counts,
 }
 
 impl<S: CheckedSystem> Monitor<S> for StopsGracefully {
@@ -80,7 +80,7 @@ impl<S: CheckedSystem> Monitor<S> for StopsGracefully {
             .into()
     }
 
-    fn figures(&self) -> Vec<Figure> {
-        self.warnings.clone()
+    fn add_counts(&self, counts: &mut Counts) {
+        counts.add(&self.warnings);
     }
 }

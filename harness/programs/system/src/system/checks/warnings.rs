@@ -2,6 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use stormglass_core::counts::Counts;
 use stormglass_core::coverage::Coverage;
 use stormglass_core::figure::Figure;
 use stormglass_core::id::Address;
@@ -120,43 +121,46 @@ impl Warnings {
                     .about("no host had it when a program tried; see `addresses`"),
             );
         }
+        figures.extend(self.set_up.map(|at| {
+            Figure::time(set_up::FIGURE, at.since(Time::ZERO)).about("until all nodes had started")
+        }));
+        figures
+    }
+
+    pub(crate) fn add_counts(&self, counts: &mut Counts) {
         for folder in &self.synced_memory {
             let text = format!(
                 "a program has synced a file in {folder}, which is in memory and is lost with the power; keep its data elsewhere"
             );
-            Coverage::new(WARNED, 0, 1).add_to(&text, &mut figures);
+            Coverage::new(WARNED, 0, 1).add_to(&text, counts);
         }
         for log in &self.unread_logs {
             let text = format!(
                 "a program has mapped {log} or has renamed a file into it, and patterns and assertions do not see those lines"
             );
-            Coverage::new(WARNED, 0, 1).add_to(&text, &mut figures);
+            Coverage::new(WARNED, 0, 1).add_to(&text, counts);
         }
-        self.texts.iter().for_each(|text| Coverage::new(WARNED, 0, 1).add_to(text, &mut figures));
-        figures.extend(self.set_up.map(|at| {
-            Figure::time(set_up::FIGURE, at.since(Time::ZERO)).about("until all nodes had started")
-        }));
+        self.texts.iter().for_each(|text| Coverage::new(WARNED, 0, 1).add_to(text, counts));
         if !self.is_finished {
-            return figures;
+            return;
         }
         if let Some(lacks_judges) = self.lacks_judges {
             let text = "only exits and ports were judged, and no data; add a client, health checks, assertions or test commands";
-            Coverage::new(WARNED, (!lacks_judges).into(), lacks_judges.into()).add_to(text, &mut figures);
+            Coverage::new(WARNED, (!lacks_judges).into(), lacks_judges.into()).add_to(text, counts);
         }
         if let Some(is_answered) = self.is_answered {
             let text = "no host has answered a client; check its name and port, let it listen at 0.0.0.0, and return errors from the client";
-            Coverage::new(WARNED, is_answered.into(), (!is_answered).into()).add_to(text, &mut figures);
+            Coverage::new(WARNED, is_answered.into(), (!is_answered).into()).add_to(text, counts);
         }
         for (log, &is_opened) in &self.named_logs {
             let text = format!("no program has opened a file that matches `{log}` in `logs`");
-            Coverage::new(WARNED, is_opened.into(), (!is_opened).into()).add_to(&text, &mut figures);
+            Coverage::new(WARNED, is_opened.into(), (!is_opened).into()).add_to(&text, counts);
         }
         for (group, &has_logged) in &self.patterned {
             let text = format!(
                 "`{group}` has logged no line, so its patterns have matched nothing; if it writes to a file, name that in `logs`"
             );
-            Coverage::new(WARNED, has_logged.into(), (!has_logged).into()).add_to(&text, &mut figures);
+            Coverage::new(WARNED, has_logged.into(), (!has_logged).into()).add_to(&text, counts);
         }
-        figures
     }
 }

@@ -7,12 +7,12 @@ use serde::{Deserialize, Serialize, Serializer};
 use stormglass_core::cluster::Cluster;
 use stormglass_core::disk::{Disk, Paths};
 use stormglass_core::id::{Address, ClientId, NodeId};
-use stormglass_core::internal::event::{DetailsOf, Traced};
 use stormglass_core::internal::network::FlowsOf;
 use stormglass_core::internal::{CheckFacts, ConnectionsOf};
 use stormglass_core::monitor::Monitor;
 use stormglass_core::system::{Checksum, Role, System};
 use stormglass_core::time::Duration;
+use stormglass_core::trace::{DetailsOf, Traced};
 use stormglass_files::programs::SYSTEM;
 use stormglass_plan::problem::Problem;
 

@@ -8,7 +8,6 @@ use std::sync::Arc;
 use stormglass_core::clock::LocalClock;
 use stormglass_core::disk::Disk;
 use stormglass_core::id::{Address, NodeId};
-use stormglass_core::internal::event::Event;
 use stormglass_core::metric::Metric;
 use stormglass_core::milestone::Milestone;
 use stormglass_core::system::Role;
@@ -68,7 +67,7 @@ impl Action {
             Action::StartTrace => run.start_trace(),
             Action::StopTrace => run.stop_trace(),
             Action::RecordLogs(logs) => run.record_logs(logs.clone()),
-            Action::TakeEvents => _ = run.take_events(),
+            Action::TakeEvents => _ = run.take_records(),
             &Action::ListPoints(from) => run.list_points(from),
         }
     }
@@ -148,11 +147,6 @@ impl Simulation for Rewinding {
         self.run.finish()
     }
 
-    fn finish_into(mut self: Box<Self>, events: &mut Vec<Event>) -> FinishedRun {
-        self.run_until(Time::MAX);
-        self.run.finish_into(events)
-    }
-
     fn stop(self: Box<Self>) -> FinishedRun {
         self.run.stop()
     }
@@ -187,10 +181,6 @@ impl Simulation for Rewinding {
 
     fn take_records(&mut self) -> Vec<Record> {
         self.act(Action::TakeEvents, |run| run.take_records())
-    }
-
-    fn take_events(&mut self) -> Vec<Event> {
-        self.act(Action::TakeEvents, |run| run.take_events())
     }
 
     fn as_any_mut(&mut self) -> Option<&mut dyn Any> {

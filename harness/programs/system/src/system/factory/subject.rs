@@ -15,7 +15,6 @@ use stormglass_core::op::kv::{KvOp, KvRet};
 use stormglass_core::settings::DrawnSetting;
 use stormglass_core::system::Role;
 use stormglass_core::time::Time;
-use stormglass_core::trace::Record;
 use stormglass_core::verdict::Verdict;
 use stormglass_explore::internal::{RealFiles, with_survey};
 use stormglass_explore::{Case, Regression, Subject};
@@ -34,7 +33,7 @@ use stormglass_plan::scenario::Scenario;
 use stormglass_plan::workload::Workload;
 use stormglass_subject::internal::vocabulary::Vocabulary;
 use stormglass_subject::{
-    AnySystem, CheckInfo, ClientHistory, ConfiguredSystem, Detail, EngineSet, Migrations, Simulation,
+    AnySystem, CheckInfo, ClientHistory, ConfiguredSystem, EngineSet, Migrations, Simulation,
 };
 
 use super::client_death::keep_clients_alive;
@@ -252,10 +251,6 @@ impl AnySystem for WithRealFiles {
         Ok(Arc::new(RewindingSystem(
             self.0.configure(Configuration { params, ..configuration }).map_err(with_place)?,
         )))
-    }
-
-    fn detail<'r>(&self, record: &'r Record) -> Detail<'r> {
-        super::compat::detail(record)
     }
 
     fn shown_settings(&self, settings: &toml::Table) -> toml::Table {

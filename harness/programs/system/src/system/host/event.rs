@@ -3,9 +3,9 @@
 use std::fmt;
 
 use serde::{Deserialize, Serialize, Serializer};
-use stormglass_core::internal::event::Details;
 use stormglass_core::time::Duration;
-use stormglass_core::trace::PREEMPTED;
+use stormglass_core::trace::Details;
+
 use stormglass_linux::net::Packet;
 
 use super::exits::{Excuse, ExitFacts, Meaning};
@@ -312,7 +312,7 @@ impl fmt::Debug for Event {
             Event::Unhealthy(why) => write!(f, "is unhealthy: {why}"),
             Event::SetUp => f.write_str("the set-up has ended"),
             Event::Runs(command) => write!(f, "runs {command}"),
-            Event::Preempted(text) => write!(f, "{PREEMPTED}{text}"),
+            Event::Preempted(text) => write!(f, "preempted {text}"),
             Event::Warning(text) | Event::Platform(text) | Event::Down(text) => f.write_str(text),
             Event::Overdue(grace, _) => write!(f, "still runs {grace} after its stop signal"),
             Event::Dropped { request, .. } => write!(f, "drops the request `{request}`"),

@@ -17,7 +17,6 @@ use pcap_file::pcapng::blocks::name_resolution::{self, Ipv4Record, Ipv6Record, N
 use pcap_file::pcapng::blocks::opt_common::CommonOption;
 use pcap_file::pcapng::{PcapNgWriteError, PcapNgWriter};
 use stormglass_core::id::Address;
-use stormglass_core::internal::event::Event;
 use stormglass_core::random::CausalId;
 use stormglass_core::time::Time;
 use stormglass_core::trace::{Kind, Record};
@@ -52,7 +51,7 @@ impl Capture {
         }
     }
 
-    fn note_loss(&mut self, record: &Event) {
+    fn note_loss(&mut self, record: &Record) {
         let ends = record.address.zip(record.peer).filter(|_| record.kind == Kind::Drop);
         if let Some(index) = ends.and_then(|(from, to)| self.find(record, [from, to])) {
             self.packets[index].loss = Some(record.describe_drop());
@@ -75,7 +74,7 @@ pub(super) fn write(mut run: Run, out: &mut dyn Write) -> Result<usize, String> 
     }));
     let mut names = names(&run);
     while run.step() {
-        run.simulation.take_events().iter().for_each(|record| locked().note_loss(record));
+        run.simulation.take_records().iter().for_each(|record| locked().note_loss(record));
     }
     if run.rewinding().start_again_if_failed() {
         return write(run, out);

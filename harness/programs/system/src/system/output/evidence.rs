@@ -7,8 +7,8 @@ use std::collections::VecDeque;
 
 use serde::Serialize;
 use stormglass_core::id::NodeId;
+use stormglass_core::verdict::ViolationDetails;
 use stormglass_linux::Obstacle;
-use stormglass_plan::internal::ViolationDetails;
 use stormglass_subject::internal::log_lines;
 
 /// The evidence has this many of the last lines, and this many errors before them.

@@ -181,9 +181,7 @@ fn listed<'d>(
     world: &'d mut Director<'_, impl HostSystem>,
     fault: usize,
 ) -> impl Iterator<Item = Held<&'d Message>> {
-    world
-        .held(fault)
-        .filter(|it| !matches!(it.message.details(), stormglass_core::internal::event::Details::Routine))
+    world.held(fault).filter(|it| !matches!(it.message.details(), stormglass_core::trace::Details::Routine))
 }
 
 impl Messages {

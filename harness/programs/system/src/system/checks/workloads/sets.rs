@@ -6,8 +6,8 @@ use stormglass_core::history::{self, History, Moment, OperationId, Outcome};
 use stormglass_core::op::set::{SetOp, SetRet};
 use stormglass_core::time::Time;
 use stormglass_core::verdict::Verdict;
+use stormglass_core::verdict::ViolationDetails;
 use stormglass_judges::sets::{SetGuarantee, set, set_full};
-use stormglass_plan::internal::ViolationDetails;
 use stormglass_subject::{Judgement, WholeRun};
 
 use super::histories::{AnyHistory, CONVERGES, renamed, successes, typed, violated_by};

@@ -1,26 +1,23 @@
-//! The events of a trace with their typed details.
-//!
-//! A [`Record`] is a closed type that has only a text. The kernel makes that text from the details, and stories read only the details.
+//! The typed details of a record. The kernel makes the text of a record from them, and stories read only the details.
 
 use std::fmt;
-use std::ops::Deref;
 
 use crate::id::Address;
-use crate::reach::FIRED;
+
 use crate::system::System;
 use crate::time::Time;
-use crate::trace::{LOSS, ROLE, Record, STUCK, Trace};
+use crate::trace::Record;
 
-/// A record with its details.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Event {
-    pub record: Record,
-    pub details: Details,
-}
+const ROLE: &str = "role: ";
+const LOSS: &str = "power loss: ";
+const STUCK: &str = "at the end: ";
+const FIRED: &str = "buggify: ";
 
-#[derive(Clone, Debug, PartialEq, Eq)]
+/// What is known about a record beside its text.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub enum Details {
     /// The text is all that is known, as for the `Debug` output of a user's message.
+    #[default]
     None,
     /// Something that the simulator has done or observed.
     Note(Box<Note>),
@@ -91,6 +88,7 @@ pub enum DropReason {
     ReceiverDown,
     Forgotten,
     Intercepted,
+    HandshakeUnanswered,
 }
 
 /// The changes of one file or name that a loss of power has undone.
@@ -114,17 +112,11 @@ pub enum SyncState {
     Failed,
 }
 
-impl Event {
-    #[must_use]
-    pub const fn plain(record: Record) -> Event {
-        Event { record, details: Details::None }
-    }
-
+impl Record {
     /// The note replaces the text of the record.
     #[must_use]
-    pub fn noting(mut record: Record, note: Note) -> Event {
-        record.text = note.to_string();
-        Event { record, details: Details::Note(Box::new(note)) }
+    pub fn noting(self, note: Note) -> Record {
+        Record { text: note.to_string(), details: Details::Note(Box::new(note)), ..self }
     }
 
     #[must_use]
@@ -149,14 +141,6 @@ impl Event {
     }
 }
 
-impl Deref for Event {
-    type Target = Record;
-
-    fn deref(&self) -> &Record {
-        &self.record
-    }
-}
-
 /// Prints a record without its time.
 pub struct Untimed<'r>(pub &'r Record);
 
@@ -164,18 +148,6 @@ impl fmt::Display for Untimed<'_> {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         self.0.describe(f)
     }
-}
-
-/// The events without their details, as released interfaces return them.
-#[must_use]
-pub fn into_trace(events: Vec<Event>) -> Trace {
-    Trace { records: events.into_iter().map(|event| event.record).collect() }
-}
-
-/// As [`Trace::parents`].
-#[must_use]
-pub fn parents(events: &[Event]) -> Vec<Option<usize>> {
-    crate::trace::parents(&events.iter().map(|event| &event.record).collect::<Vec<_>>())
 }
 
 impl Note {
@@ -233,7 +205,7 @@ impl fmt::Display for HostState {
 }
 
 impl DropReason {
-    pub(crate) const fn text(self) -> &'static str {
+    const fn text(self) -> &'static str {
         match self {
             DropReason::Random => "lost on the way",
             DropReason::LinkCut => "the link is cut",
@@ -243,6 +215,7 @@ impl DropReason {
             DropReason::ReceiverDown => "the receiver is down",
             DropReason::Forgotten => "its connection is forgotten",
             DropReason::Intercepted => "a fault has taken its exchange",
+            DropReason::HandshakeUnanswered => "the answer to its handshake did not arrive",
         }
     }
 }

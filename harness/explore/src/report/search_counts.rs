@@ -1,11 +1,10 @@
-//! How much of the search a sweep has done. The counts travel as figures, so they add up over seeds and machines.
+//! How much of the search a sweep has done.
 
 use std::fmt;
 
-use serde::Serialize;
-use stormglass_core::figure::{Figure, Key};
+use serde::{Deserialize, Serialize};
 
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub struct SearchCounts {
     /// The calm runs. Each has classes of its own, and the other counts are sums over all of them.
@@ -18,7 +17,7 @@ pub struct SearchCounts {
     pub points_left_out: u64,
 }
 
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub struct Level {
     /// The classes of points at which a fault fits, and those at which at least one was tried.
@@ -30,36 +29,22 @@ pub struct Level {
 }
 
 impl SearchCounts {
-    /// `total` adds up the figures with a name.
-    pub fn of(total: &dyn Fn(&str) -> f64) -> SearchCounts {
-        let mut counts = SearchCounts::default();
-        counts
-            .counters()
-            .into_iter()
-            .for_each(|(name, count)| *count = total(&Key::Search(name).name()) as u64);
-        counts
+    /// Adds the counts of other seeds.
+    pub const fn add(&mut self, other: SearchCounts) {
+        self.rounds += other.rounds;
+        self.one_fault.add(other.one_fault);
+        self.two_faults.add(other.two_faults);
+        self.repeats += other.repeats;
+        self.points_left_out += other.points_left_out;
     }
+}
 
-    pub(super) fn figures(mut self) -> Vec<Figure> {
-        let counters = self.counters().into_iter().filter(|(_, count)| **count > 0);
-        counters.map(|(name, count)| Figure::keyed(Key::Search(name), *count as f64)).collect()
-    }
-
-    const fn counters(&mut self) -> [(&'static str, &mut u64); 11] {
-        let SearchCounts { rounds, one_fault: one, two_faults: two, repeats, points_left_out } = self;
-        [
-            ("rounds", rounds),
-            ("repeats", repeats),
-            ("points left out", points_left_out),
-            ("first classes", &mut one.classes),
-            ("first classes tried", &mut one.classes_tried),
-            ("first tries", &mut one.tries),
-            ("first tries run", &mut one.tries_run),
-            ("second classes", &mut two.classes),
-            ("second classes tried", &mut two.classes_tried),
-            ("second tries", &mut two.tries),
-            ("second tries run", &mut two.tries_run),
-        ]
+impl Level {
+    const fn add(&mut self, other: Level) {
+        self.classes += other.classes;
+        self.classes_tried += other.classes_tried;
+        self.tries += other.tries;
+        self.tries_run += other.tries_run;
     }
 }
 

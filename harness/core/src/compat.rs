@@ -1,3 +1,0 @@
-//! Details of records.
-
-mod records;

@@ -1,4 +1,0 @@
-//! Details.
-
-mod violation;
-mod needs;
