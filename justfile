@@ -42,7 +42,7 @@ test *arguments:
 [group('everyday')]
 lint:
     .ci/tools python
-    shellcheck -x .ci/run .ci/nightly .ci/tools .ci/unpack-debs .ci/install-test .ci/try-compose .ci/cache .ci/dist/build .ci/dist/test .ci/releases/rustdoc-json harness/fleet/tests/slurm.sh harness/fleet/tests/slurm/*.sh systems-under-test/servers/*/*.sh systems-under-test/orders/*.sh harness/programs/system/tests/repeat.sh harness/engines/mini-redis/run
+    shellcheck -x .ci/run .ci/nightly .ci/tools .ci/unpack-debs .ci/install-test .ci/try-compose .ci/cache .ci/dist/build .ci/dist/test harness/fleet/tests/slurm.sh harness/fleet/tests/slurm/*.sh systems-under-test/servers/*/*.sh systems-under-test/orders/*.sh harness/programs/system/tests/repeat.sh harness/engines/mini-redis/run
     ruff format --no-cache --check {{scripts}}
     ruff check --config .ci/ruff.toml --no-cache {{scripts}} harness/python harness/fleet/tests/slurm harness/programs systems-under-test/servers systems-under-test/shop systems-under-test/outages systems-under-test/orders snapshots/inputs/networks snapshots/inputs/stack scenarios/tests scenarios/benches
     mypy --strict --cache-dir target/mypy {{scripts}}
@@ -123,7 +123,6 @@ test-times *arguments:
 # Tests the scripts of the gate and of the nightly run.
 [group('test')]
 ci-test:
-    .ci/tools cargo-semver-checks
     python3 -B -m unittest discover .ci/steps
     python3 -B -m unittest discover .ci/releases
 
@@ -521,13 +520,7 @@ conformance-docs profile="release":
     (cat conformance/about.md; echo; echo '```text'; target/{{replace(profile, "dev", "debug")}}/stormglass-conformance; echo '```') > CONFORMANCE.md.new
     mv CONFORMANCE.md.new CONFORMANCE.md
 
-# Fails if a Rust interface of either workspace has broken since the last release, or another commit: `just semver main -p stormglass-core`.
-[group('release')]
-semver baseline="654261e6" *crates:
-    .ci/tools cargo-semver-checks
-    python3 -B .ci/releases/interfaces.py {{baseline}} {{crates}}
-
-# Tests the command lines, JSON fields, hunts and users' crates of all releases.
+# Tests the examples, generated crates, command lines and JSON fields of the last release, and the hunts and plans of all releases.
 [group('release')]
 releases-test: released-commands released-crates
 
@@ -595,9 +588,3 @@ oldest-rust:
     oldest=$(sed -n 's/^rust-version = "\(.*\)"/\1/p' Cargo.toml)
     if [[ $(rustc --version) == "rustc $oldest."* ]]; then echo "Rust $oldest is the compiler of all other recipes"; exit; fi
     rustup run --install "$oldest.0" cargo check --workspace --locked
-
-# Deprecated names.
-[private]
-alias zoo := bugs
-[private]
-alias zoo-docs := bugs-docs

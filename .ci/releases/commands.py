@@ -1,36 +1,36 @@
-"""Tests that the commands, options, exit codes, JSON fields, recipes and hunts of each release still work.
+"""Tests that the command lines and JSON fields of the last release still work, and that the command opens the files of all releases.
 
-    commands.py PROGRAM            tests this build of `stormglass`
-    commands.py PROGRAM RELEASE    records commands.json, where PROGRAM is the build of that release
+    commands.py PROGRAM             tests this build of `stormglass`
+    commands.py PROGRAM --record    writes commands.json from commands.txt; PROGRAM must be the release
 
-The command lines are in commands.txt. They run in order, in a copy of the release's folder.
+The lines of commands.json run in order, in a copy of the release's folder. Those of documented.txt are only parsed.
 """
 
 import hashlib
 import json
 import re
-import shutil
 import subprocess
 import sys
 import tempfile
-from collections.abc import Iterator
-from functools import cache
+from collections.abc import Iterable, Iterator
 from pathlib import Path
 from typing import Any
 
 import hunts
-from release import FROZEN, ROOT, checkout, conclude, releases, run
+import image
+from release import ENVIRONMENT, LAST, ROOT, conclude, releases, run, upgraded_copy
 
-# The keys of these objects are names of faults, checks and conditions, which depend on what the seeds draw.
+# The keys of these objects are names of faults, checks, conditions and figures, which depend on what the seeds draw.
 TABLES = {".effects", ".more-effects", ".checks", ".checks.*", ".reached.conditions", ".reached.points"}
+TABLES |= {".figures", ".measures", ".distributions", ".known-failures", ".facts"}
 # For the same reason, the entries of these may appear in the output of another command line.
-DRAWN = (".effects.", ".more-effects.", ".judged-nothing[]", ".never-reached[]")
+DRAWN = (".effects.", ".more-effects.", ".judged-nothing[]", ".never-reached[]", ".claims[]", ".figures.")
 
 
 def options(program: Path, command: str = "") -> Iterator[str]:
     """Each command, alone and with each option and listed value. `?` stands for a value that is not listed."""
     yield command
-    text = re.sub(r"\n {8,}", " ", run(program, f"{command} -h").stdout)
+    text = re.sub(r"\n {8,}", " ", run(program, f"{command} -h").stdout.partition("\nExamples:")[0])
     for short, long, value, rest in re.findall(r"^ +(?:(-\w), )?(--[\w-]+)? ?(<\S+>)?(.*)$", text, re.MULTILINE):
         listed = re.search(r"\[possible\s+values:\s+(.*?)\]", rest)
         values = re.split(r",\s+", listed[1]) if listed else ["?" if value and long else ""]
@@ -42,10 +42,9 @@ def options(program: Path, command: str = "") -> Iterator[str]:
             yield from options(program, f"{command} {name}".strip())
 
 
-@cache
 def accepts(program: Path, line: str) -> bool:
     """The parser reads from left to right, so it reaches `--help` only if it knows the words before it."""
-    done = run(program, f"{line.replace(' ?', '=?')} --help")
+    done = run(program, f"{line.partition(' -- ')[0].replace(' ?', '=?')} --help")
     return done.returncode == 0 or "invalid value '?'" in done.stderr
 
 
@@ -58,40 +57,33 @@ def fields(value: Any, path: str = "") -> Iterator[str]:
         for item in value:
             yield from fields(item, f"{path}[]")
     elif value is not None:
-        yield f"{path}: {type(value).__name__}"
+        yield f"{path}: {'number' if type(value) in (int, float) else type(value).__name__}"
     yield path
 
 
-def results(program: Path, release: Path) -> dict[str, list[str]]:
-    """For each command line, its exit code and the fields of its JSON."""
+def results(program: Path, folder: Path, lines: Iterable[str]) -> dict[str, list[str]]:
+    """For each command line, its exit code and the fields of its JSON. A line can begin with `cd FOLDER &&`."""
     found = {}
-    with tempfile.TemporaryDirectory() as temporary:
-        folder = Path(shutil.copytree(release, Path(temporary) / "copy"))
-        for line in (release / "commands.txt").read_text("utf-8").splitlines():
-            done = run(program, line, folder)
-            facts: set[str] = set()
-            rest = done.stdout if re.search(r"--json|--format (json|perfetto)", line) else ""
-            while rest := rest.lstrip():
-                value, end = json.JSONDecoder().raw_decode(rest)
-                facts.update(fields(value))
-                rest = rest[end:]
-            found[line] = [f"exit code {done.returncode}", *sorted(facts - {""})]
+    for line in lines:
+        place, _, arguments = line.rpartition(" && ")
+        done = run(program, arguments, folder / place.removeprefix("cd "))
+        facts: set[str] = set()
+        rest = done.stdout if re.search(r"--json|--format (json|perfetto)", line) else ""
+        while rest := rest.lstrip():
+            value, end = json.JSONDecoder().raw_decode(rest)
+            facts.update(fields(value))
+            rest = rest[end:]
+        found[line] = [f"exit code {done.returncode}", *sorted(facts - {""})]
     return found
 
 
-def recipes(root: Path) -> list[str]:
-    dump = json.loads(subprocess.check_output(["just", "--dump", "--dump-format=json"], cwd=root))
-    return sorted([*dump["recipes"], *dump["aliases"]])
-
-
-def record(program: Path, release: Path) -> None:
-    lines = results(program, release)
+def record(program: Path, folder: Path) -> None:
+    lines = results(program, folder, (folder / "commands.txt").read_text("utf-8").splitlines())
     for facts in lines.values():
         implied = {fact[: step.start()] for fact in facts for step in re.finditer(r"[.\[:]", fact)}
         facts[:] = [fact for fact in facts if fact not in implied]
-    frozen = {"options": sorted(set(options(program))), "recipes": recipes(checkout(release.name)), "lines": lines}
-    with (release / "commands.json").open("x", encoding="utf-8") as file:
-        print(json.dumps(frozen, indent=1), file=file)
+    with (LAST / "commands.json").open("x", encoding="utf-8") as file:
+        print(json.dumps({"options": sorted(set(options(program))), "lines": lines}, indent=1), file=file)
 
 
 def edited_plans(release: Path) -> Iterator[str]:
@@ -103,25 +95,53 @@ def edited_plans(release: Path) -> Iterator[str]:
                 yield f"snapshots/{name} was edited or removed"
 
 
-def check(program: Path, release: Path) -> Iterator[str]:
-    yield from edited_plans(release)
-    yield from hunts.check(program, release)
-    frozen = json.loads((release / "commands.json").read_text("utf-8"))
-    yield from (f"`stormglass {line}` is refused" for line in frozen["options"] if not accepts(program, line))
-    yield from (f"`just {name}` is missing" for name in sorted(set(frozen["recipes"]) - set(recipes(ROOT))))
-    now = results(program, release)
+def refused(program: Path, folder: Path) -> Iterator[str]:
+    """The options and the documented command lines that are no longer accepted."""
+    lines = [f"stormglass {line}" for line in json.loads((folder / "commands.json").read_text("utf-8"))["options"]]
+    for line in lines + (folder / "documented.txt").read_text("utf-8").splitlines():
+        command, _, arguments = line.partition(" ")
+        if command == "just":
+            is_accepted = run(Path(command), f"--dry-run {arguments}").returncode == 0
+        else:
+            is_accepted = accepts(program, arguments)
+        if not is_accepted:
+            yield f"`{line}` is refused"
+
+
+def check(program: Path, folder: Path) -> Iterator[str]:
+    yield from edited_plans(folder)
+    yield from hunts.check(program, folder)
+    if folder.name == LAST.name:
+        yield from refused(program, folder)
+    frozen = json.loads((folder / "commands.json").read_text("utf-8"))["lines"]
+    now = results(program, folder, frozen)
     drawn = [fact for facts in now.values() for fact in facts if fact.startswith(DRAWN)]
-    for line, facts in frozen["lines"].items():
+    for line, facts in frozen.items():
         if missing := [fact for fact in facts if fact not in now[line] + drawn]:
-            yield f"`stormglass {line}` has {now[line][0]}, and lacks {missing}"
+            yield f"`{line}` has {now[line][0]}, and lacks {missing}"
+
+
+def unpack_image(program: Path, work: Path) -> None:
+    """Gives all later commands a cache of their own, which has the image of the frozen stack."""
+    ENVIRONMENT["STORMGLASS_PACKAGES"] = str(work / "cache")
+    image.write_layout(work / "image")
+    subprocess.run([program, "unpack", "oci:image"], cwd=work, env=ENVIRONMENT, stdout=subprocess.DEVNULL, check=True)
+
+
+def main() -> None:
+    if len(sys.argv) < 2 or sys.argv[2:] not in ([], ["--record"]):
+        sys.exit(__doc__)
+    program = Path(sys.argv[1]).resolve()
+    with tempfile.TemporaryDirectory() as temporary:
+        work = Path(temporary)
+        unpack_image(program, work)
+        if sys.argv[2:]:
+            record(program, upgraded_copy(LAST, work / LAST.name))
+            return
+        copies = [upgraded_copy(release, work / release.name) for release in releases()]
+        problems = [f"{copy.name}: {problem}" for copy in copies for problem in check(program, copy)]
+        conclude(problems, f"the command lines of {LAST.name} work, and the command opens the files of {len(copies)} releases")
 
 
 if __name__ == "__main__":
-    match sys.argv[1:]:
-        case [build]:
-            problems = [f"{one.name}: {text}" for one in releases() for text in check(Path(build).resolve(), one)]
-            conclude(problems, f"the command lines, JSON fields and hunts of {len(releases())} releases work")
-        case [build, name]:
-            record(Path(build).resolve(), FROZEN / name)
-        case _:
-            sys.exit(__doc__)
+    main()

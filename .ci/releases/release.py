@@ -2,14 +2,15 @@
 
 import os
 import shlex
+import shutil
 import subprocess
 import sys
-import tempfile
 from pathlib import Path
 
 ROOT = Path(__file__).resolve().parents[2]
 FROZEN = ROOT / "snapshots/releases"
-WORK = ROOT / "target/releases"
+# Only the programs of this release are promised to work. The folders of the others contain stored data.
+LAST = FROZEN / "b1654621"
 ENVIRONMENT = {name: value for name, value in os.environ.items() if not name.startswith("CARGO_")}
 
 
@@ -17,24 +18,19 @@ def releases() -> list[Path]:
     return sorted(folder for folder in FROZEN.iterdir() if folder.is_dir())
 
 
-def commit_of(revision: str) -> str:
-    command = ["git", "rev-parse", "--verify", "--quiet", f"{revision}^{{commit}}"]
-    commit = subprocess.run(command, cwd=ROOT, stdout=subprocess.PIPE, text=True, check=False).stdout.strip()
-    if not commit:
-        sys.exit(f"this clone has no commit {revision}; a shallow clone needs `git fetch --unshallow`")
-    return commit
-
-
-def checkout(revision: str) -> Path:
-    """Unpacks a commit under target, once."""
-    commit = commit_of(revision)
-    folder = WORK / commit[:12]
-    if not folder.exists():
-        WORK.mkdir(parents=True, exist_ok=True)
-        unpacked = Path(tempfile.mkdtemp(dir=WORK))
-        archive = subprocess.check_output(["git", "archive", commit], cwd=ROOT)
-        subprocess.run(["tar", "-x"], input=archive, cwd=unpacked, check=True)
-        unpacked.rename(folder)
+def upgraded_copy(release: Path, folder: Path) -> Path:
+    """Copies the release into a new folder, and applies its `upgrade.patch`, which has the upgrade steps of the changelog."""
+    shutil.copytree(release, folder)
+    patch = release / "upgrade.patch"
+    if patch.exists():
+        # Inside a repository, git would take the paths from its root, and skip all files.
+        outside = ENVIRONMENT | {"GIT_DIR": os.devnull}
+        changes = subprocess.check_output(["git", "apply", "--numstat", patch], cwd=folder, env=outside, text=True)
+        for name in (line.split("\t")[-1] for line in changes.splitlines()):
+            if not name.endswith((".rs", "Cargo.toml.in", "commands.json", "documented.txt", "results.json")):
+                sys.exit(f"{patch} changes {name}, but stored data must open unchanged; add a migration instead")
+        if subprocess.run(["git", "apply", patch], cwd=folder, env=outside, check=False).returncode != 0:
+            sys.exit(f"{patch} does not apply; its paths must be relative to {release}")
     return folder
 
 

@@ -12,7 +12,11 @@ from collections.abc import Iterator
 from pathlib import Path
 
 # The folders into which the gate builds, each with the workspace whose lock file it follows.
-BUILDS = {"target/debug": ".", "target/releases/target/debug": ".", "harness/engines/target/debug": "harness/engines"}
+BUILDS = {
+    "target/debug": ".",
+    "target/releases/target/debug": "harness/engines",
+    "harness/engines/target/debug": "harness/engines",
+}
 
 
 def entries(root: Path, cache: Path) -> Iterator[tuple[Path, Path, set[str]]]:

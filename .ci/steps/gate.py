@@ -30,13 +30,12 @@ MAIN = [
     Step("servers", f"{JUST} servers-test"),
     Step("pytest", f"{JUST} pytest-test"),
     Step("page", f"{JUST} page-test"),
-    Step("semver", f"{JUST} semver"),
     Step("scripts", f"{JUST} ci-test"),
     Step("engines/tests", f"{JUST} adapters-test"),
 ]
 
 # Each step installs its own tools. This one gets them early, while the first steps compile.
-DOWNLOADS = [Step("tools", ".ci/tools promtool servers npm gdb tshark registry chromium cargo-semver-checks")]
+DOWNLOADS = [Step("tools", ".ci/tools promtool servers npm gdb tshark registry chromium")]
 
 # These have builds of their own. With their low priority, they use the cores that the main steps leave idle.
 IDLE_JUST = ".ci/tools python promtool; nice -n 5 just"

@@ -11,11 +11,13 @@ use crate::process::command;
 /// A folder that a release wrote, and what that release printed about it. Its sweeps have violations, a found bug, undecided
 /// runs and a missing range.
 const OLDEST: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/../snapshots/releases/120c6c1/fleet");
-/// The folders of all releases. The later ones add programs, modes, changes, what checks judged, assertions and known failures.
-const RELEASED: [&str; 3] = [
+/// The folders of all releases. The later ones add programs, modes, changes, what checks judged, assertions, known failures,
+/// claims, promises, tries and a stack.
+const RELEASED: [&str; 4] = [
     OLDEST,
     concat!(env!("CARGO_MANIFEST_DIR"), "/../snapshots/releases/d007551/fleet"),
     concat!(env!("CARGO_MANIFEST_DIR"), "/../snapshots/releases/654261e6/fleet"),
+    concat!(env!("CARGO_MANIFEST_DIR"), "/../snapshots/releases/b1654621/fleet"),
 ];
 
 /// A worker that does not find the planted bug has broken checks, or runs something else.
@@ -75,6 +77,9 @@ fn a_released_folder_is_reported_whole() {
                 let mut result: Value = serde_json::from_str(line).unwrap();
                 let failures = result["failures"].as_array_mut().unwrap();
                 failures.iter_mut().for_each(|failure| *failure = failure["seed"].take());
+                // These commands begin with the path of the program.
+                let beyond = result.get_mut("beyond-promise").and_then(Value::as_array_mut);
+                beyond.into_iter().flatten().for_each(|failure| failure["replay"] = Value::Null);
                 result
             });
             assert_contains(&now, &then);

@@ -3,6 +3,7 @@
 //! `snapshots/releases` has a folder for each release. Its files are never edited: a system that gives up a name declares a migration.
 //! A folder has only the scenarios that are new or changed in its release.
 
+use std::fs;
 use std::path::{Path, PathBuf};
 
 use stormglass::cli::exit::ExitStatus;
@@ -10,12 +11,13 @@ use stormglass::cli::kept;
 use stormglass::core::op::kv::KvOp;
 use stormglass::core::op::lock::LockOp;
 use stormglass::core::random::Seed;
-use stormglass::files::Source;
 use stormglass::files::composed::Composed;
+use stormglass::files::{Source, to_toml};
 use stormglass::plan::plan;
 use stormglass::plan::workload::Workload;
 use stormglass::{App, Library};
 use stormglass_scenarios::{library, registry};
+use toml::{Table, Value};
 
 use crate::support::stormglass;
 
@@ -70,11 +72,23 @@ fn plans(folder: &str) -> Vec<PathBuf> {
     folders(folder).iter().flat_map(|folder| entries(folder)).collect()
 }
 
+/// The plans in this folder and in all folders below it.
+fn plans_below(folder: &Path) -> Vec<PathBuf> {
+    let (folders, mut files): (Vec<_>, Vec<_>) = entries(folder).into_iter().partition(|it| it.is_dir());
+    files.retain(|file| file.extension().is_some_and(|ending| ending == "toml"));
+    files.retain(|file| fs::read_to_string(file).unwrap().contains("\nformat = "));
+    files.into_iter().chain(folders.iter().flat_map(|folder| plans_below(folder))).collect()
+}
+
 #[test]
 fn no_released_file_is_missing() {
-    for (release, scenarios, plans) in
-        [("32b6899", 108, 14), ("120c6c1", 424, 14), ("d007551", 46, 11), ("654261e6", 12, 7)]
-    {
+    for (release, scenarios, plans) in [
+        ("32b6899", 108, 14),
+        ("120c6c1", 424, 14),
+        ("d007551", 46, 11),
+        ("654261e6", 12, 7),
+        ("b1654621", 17, 3),
+    ] {
         let release = root().join(release);
         assert_eq!(Library::in_folder(release.join("scenarios")).names().unwrap().len(), scenarios);
         assert_eq!(entries(&release.join("plans")).len(), plans);
@@ -104,7 +118,7 @@ fn every_released_scenario_of_programs_opens() {
             opened += 1;
         }
     }
-    assert_eq!(opened, 100);
+    assert_eq!(opened, 132);
 }
 
 #[test]
@@ -167,5 +181,39 @@ fn plans_of_the_other_workspaces_are_valid() {
     for file in plans("published/plans") {
         let plan = Source::open(&file).unwrap().plan_with(OTHER_SYSTEMS, &|op, _| Ok(op.clone()));
         assert!(plan.unwrap_or_else(|errors| panic!("{errors}")).expect.is_some(), "{}", file.display());
+    }
+}
+
+/// These plans belong to users' systems. `just releases-test` replays those for which a crate of the last release has a system.
+#[test]
+fn plans_of_users_crates_open_whole() {
+    let files = Vec::from_iter(folders("crates").iter().flat_map(|folder| plans_below(folder)));
+    assert_eq!(files.len(), 90);
+    for file in files {
+        let text = fs::read_to_string(&file).unwrap();
+        let mut written: Table = text.replace(" way = ", " direction = ").parse().unwrap();
+        // A migration may change the format, and the forms of a kept failure are not part of its plan.
+        written.retain(|key, _| !["format", "kept-format", "kept"].contains(&key));
+        let systems = ["probe", "programs", "shop", "sim"];
+        let plan = Source::open(&file).unwrap().plan_with(&systems, &|op, _| Ok(op.clone()));
+        let saved = to_toml(&plan.unwrap_or_else(|errors| panic!("{errors}"))).unwrap();
+        let saved: Table = saved.parse().unwrap();
+        assert_contains(&saved.into(), &written.into(), &file.display().to_string());
+    }
+}
+
+/// A later release may add keys.
+fn assert_contains(saved: &Value, written: &Value, place: &str) {
+    match (saved, written) {
+        (Value::Table(saved), Value::Table(written)) => {
+            for (key, written) in written {
+                let saved = saved.get(key).unwrap_or_else(|| panic!("{place}: `{key}` is lost"));
+                assert_contains(saved, written, &format!("{place}: {key}"));
+            }
+        }
+        (Value::Array(saved), Value::Array(written)) if saved.len() == written.len() => {
+            saved.iter().zip(written).for_each(|(saved, written)| assert_contains(saved, written, place));
+        }
+        _ => assert_eq!(saved, written, "{place}"),
     }
 }

@@ -1,0 +1,3 @@
+services:
+  db:
+    command: redis-server --protected-mode no --appendonly yes --appendfsync always

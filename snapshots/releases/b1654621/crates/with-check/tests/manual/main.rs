@@ -1,0 +1,5 @@
+//! The examples of the manual. Those without `#[test]` only have to compile.
+
+#![allow(unused)]
+
+mod histories;

@@ -1,0 +1,5 @@
+x-app: &app
+  environment: { BUG: "" }
+services:
+  front: *app
+  store: *app

@@ -1,0 +1,5 @@
+services:
+  front:
+    environment: { BUG: swallows }
+  store:
+    environment: { BUG: "" }
