@@ -7,7 +7,7 @@ use stormglass_report::columns;
 #[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]
 pub(crate) enum HistoryModel {
     /// Registers with read, write and cas, with or without keys: linearizable
-    #[value(alias = "register", alias = "cas-register", alias = "lin-kv")]
+    #[value(alias = "lin-kv")]
     Kv,
     /// Registers: sequentially consistent. For small histories
     Sequential,

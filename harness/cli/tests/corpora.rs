@@ -57,7 +57,7 @@ fn published_histories_of_registers_have_their_verdicts() {
     }
     for (kind, valid) in [("good", true), ("bad", false)] {
         for file in files(&folder.join("knossos").join(kind)) {
-            assert_valid(&file, &["--model", "cas-register"], valid);
+            assert_valid(&file, &["--model", "kv"], valid);
         }
     }
 }

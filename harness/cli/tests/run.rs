@@ -51,11 +51,3 @@ fn named_scenarios_have_a_row_each() {
     2 scenarios, 4 runs, 0 s of virtual time; planted bugs found: 1 of 1; everything as expected
     ");
 }
-
-/// `zoo`, `--weather` and `--bases` are old names.
-#[test]
-fn old_names_of_commands_and_options_still_work() {
-    assert_eq!(output(&["run", "regions", "--weather"]), output(&["run", "regions", "--faults"]));
-    let bugs = output(&["zoo", "regions/complement", "--bases", "1"]);
-    assert!(bugs.contains(" regions complement  regions/bug-complement  1 "), "{bugs}");
-}

@@ -36,7 +36,7 @@ pub struct NewCrate {
     #[arg(id = "new-folder", value_name = "FOLDER")]
     folder: PathBuf,
     /// Choose how your system is written
-    #[arg(long, alias = "flavor", value_enum, default_value_t)]
+    #[arg(long, value_enum, default_value_t)]
     flavour: Flavour,
     /// Get Stormglass from this checkout, or from the git repository at this URL [default: where this program came from]
     #[arg(long, value_name = "FOLDER|URL")]

@@ -1,4 +1,4 @@
-//! What the command does with older files and command lines, and what it tells the user.
+//! What the command does with older files, and what it tells the user.
 
 use std::fs;
 use std::process::Command;
@@ -84,18 +84,6 @@ fn the_last_line_of_run_counts_kept_plans_with_a_missing_violation() {
     let (code, text, _) =
         stormglass(&["--folder", scenarios.to_str().unwrap(), "run", "--seeds", "1", "--no-shrink"]);
     assert!(code == 1 && text.ends_with("virtual time; 1 kept plan NOT as expected\n"), "{text}");
-}
-
-#[test]
-fn patience_becomes_an_effort() {
-    let folder = tempfile::tempdir().unwrap();
-    let scenarios = folder.path().join("scenarios");
-    let plan = format!("{OLD}/plans/raft-bug-even-quorum-0.toml");
-    for (command, expected, effort) in [("keep", 0, "`--effort 2`"), ("blame", 1, "`--effort 1`")] {
-        let (code, _, errors) =
-            stormglass(&["--folder", scenarios.to_str().unwrap(), command, &plan, "--patience", "15"]);
-        assert!(code == expected && errors.contains(effort), "{command}: {errors}");
-    }
 }
 
 #[test]

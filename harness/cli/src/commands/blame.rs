@@ -12,7 +12,7 @@ use stormglass_report::{Failure, blame_page, failure_page};
 use crate::app::App;
 use crate::args::{RunId, cores};
 use crate::exit::{ExitStatus, UsageError};
-use crate::minimizing::{Minimizer, effort_of_patience};
+use crate::minimizing::Minimizer;
 use crate::output::print;
 use crate::single_run::{self, minimized_case};
 use crate::stop;
@@ -36,9 +36,6 @@ pub(crate) struct Blame {
     /// Spend this multiple of the default work on the search. The word `more` means ten times the default
     #[arg(long, value_name = "EFFORT", help_heading = "Minimizing options")]
     effort: Option<Effort>,
-    /// The former limit in seconds, of which 60 are the default effort
-    #[arg(long, hide = true, value_name = "SECONDS", conflicts_with = "effort", value_parser = crate::args::number::<u64>())]
-    patience: Option<u64>,
 }
 
 impl Blame {
@@ -51,8 +48,7 @@ impl Blame {
                 "`{name}` seed {seed} does not fail ({verdict}): there is nothing to blame"
             ))
         })?;
-        let effort =
-            self.effort.or(self.patience.map(|seconds| effort_of_patience(seconds, 60))).unwrap_or_default();
+        let effort = self.effort.unwrap_or_default();
         let minimizer = Minimizer { caller: app.console().caller, effort, jobs: cores() };
         let minimized =
             minimizer.run(&run, report.seed, check, &run.file_in(&failures_folder(), report.seed))?;

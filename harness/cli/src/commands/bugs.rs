@@ -32,7 +32,6 @@ const STRIDE: u64 = 1_000_000;
 
 /// Search for the planted bugs, and print how many seeds each one takes
 #[derive(Debug, Args)]
-#[command(alias = "zoo")]
 #[command(after_help = "
     # Search for one planted bug.
     bugs raft/read-local-leader
@@ -47,7 +46,7 @@ pub(crate) struct Bugs {
     #[arg(long, value_name = "N", default_value_t = 2000, value_parser = crate::args::Grouped(clap::value_parser!(u64).range(1..=1_000_000)), help_heading = "Search options")]
     limit: u64,
     /// Search this many times for each bug, each time from a different first seed
-    #[arg(long, alias = "bases", value_name = "N", default_value_t = 10, value_parser = crate::args::Grouped(clap::value_parser!(u64).range(1..=1_000_000)), help_heading = "Search options")]
+    #[arg(long, value_name = "N", default_value_t = 10, value_parser = crate::args::Grouped(clap::value_parser!(u64).range(1..=1_000_000)), help_heading = "Search options")]
     searches: u64,
     /// Search in the general storm of each system, even if a bug has its own scenario. Every violation counts
     #[arg(long, help_heading = "Search options")]

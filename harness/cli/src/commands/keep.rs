@@ -12,7 +12,7 @@ use stormglass_files::Override;
 use crate::app::App;
 use crate::args::{Jobs, RunId};
 use crate::exit::{ExitStatus, UsageError};
-use crate::minimizing::{Minimizer, effort_of_patience};
+use crate::minimizing::Minimizer;
 use crate::{kept, single_run};
 
 /// Minimize a failure, and keep it as a regression test
@@ -61,15 +61,11 @@ pub(crate) struct Keep {
     /// Spend this multiple of the default work on minimizing and on the forms. The word `more` means ten times the default
     #[arg(long, value_name = "EFFORT", help_heading = "Minimizing options")]
     effort: Option<Effort>,
-    /// The former limit in seconds, of which 10 are the default effort
-    #[arg(long, hide = true, value_name = "SECONDS", conflicts_with = "effort", value_parser = crate::args::number::<u64>())]
-    patience: Option<u64>,
 }
 
 impl Keep {
     pub(crate) fn execute(&self, app: &App, out: &mut dyn Write) -> Result<ExitStatus, UsageError> {
-        let effort =
-            self.effort.or(self.patience.map(|seconds| effort_of_patience(seconds, 10))).unwrap_or_default();
+        let effort = self.effort.unwrap_or_default();
         let minimizer = Minimizer { caller: app.console().caller, effort, jobs: self.jobs.get() };
         let named = self.from.as_ref().or(self.scenario.as_ref().filter(|_| self.seed.is_some()));
         let origin = named.map(|name| Origin {

@@ -71,7 +71,7 @@ pub(crate) struct Run {
     #[arg(long, value_name = "FILTER", help_heading = "Output options")]
     log: Option<Directives>,
     /// Print how often each kind of fault was injected, and its effects
-    #[arg(long, alias = "weather", help_heading = "Output options")]
+    #[arg(long, help_heading = "Output options")]
     faults: bool,
     /// Measure and print the availability of each system: outages, and the distributions of failover times and latencies
     #[arg(long, help_heading = "Output options")]

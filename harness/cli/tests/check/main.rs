@@ -71,7 +71,7 @@ fn edn_and_logs_are_read() {
     let old = "; old\n[{:process 0 :type :invoke :f :write :value 3} {:process 0 :type :ok :f :write :value 3}\n\
                {:process 1 :type :invoke :f :cas :value [3 4]} {:process 1 :type :info :f :cas :value [3 4]}\n\
                {:process 2 :type :invoke :f :read :value nil} {:process 2 :type :ok :f :read :value 4}]";
-    let (status, page) = check("old.edn", old, &["--model", "register"]).unwrap();
+    let (status, page) = check("old.edn", old, &["--model", "kv"]).unwrap();
     assert_eq!((status, page.lines().next()), (ExitStatus::Ok, Some("ok        the history is valid")));
     let current = "{:index 0 :time 1 :process 0 :type :invoke :f :append :key \"k\" :value \"a\"}\n\
                    {:index 1 :time 2 :process 0 :type :ok :f :append :key \"k\" :value \"a\"}\n\

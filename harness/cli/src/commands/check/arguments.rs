@@ -100,7 +100,6 @@ enum FileFormat {
     /// JSON objects, one after another or in an array: {"process": 0, "type": "invoke", "f": "read"}
     Json,
     /// Lines of Jepsen's history.txt or jepsen.log: 0 :invoke :read nil
-    #[value(alias = "log")]
     EtcdLog,
 }
 
