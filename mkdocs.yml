@@ -10,7 +10,6 @@ exclude_docs: |
   *.pyc
   /*.rs
   Cargo.toml
-not_in_nav: /outside.md
 validation:
   omitted_files: warn
   unrecognized_links: warn
