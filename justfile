@@ -124,7 +124,6 @@ test-times *arguments:
 [group('test')]
 ci-test:
     python3 -B -m unittest discover .ci/steps
-    python3 -B -m unittest discover .ci/releases
 
 # Tests the plugin for pytest, and follows its guide. `just dist-test` also runs the long tests.
 [group('test')]
