@@ -15,7 +15,7 @@ case "$*" in *indextargets*) printf 'own-security file:/debian-security/\nown fi
 case "$*" in */other) grep -x 'deb file:/debian/ other main' sources.list && grep -q sources.list apt.conf || exit 100 ;; esac
 case "$*" in */own) test ! -e sources.list || exit 100 ;; esac
 mkdir -p -m 755 deb deb/DEBIAN deb/bin deb/usr/lib/python3/dist-packages
-printf 'Package: greeter\nVersion: 1.2\nArchitecture: all\n' > deb/DEBIAN/control
+printf 'Package: greeter\nVersion: 1.2\nArchitecture: all\nProvides: welcomer (= 1), host\n' > deb/DEBIAN/control
 printf '#!/bin/sh\ntouch "$STORMGLASS_PACKAGES/installed"\n' > deb/DEBIAN/postinst
 printf '#!/usr/bin/python3\nimport greeting\n' > deb/bin/greet
 echo 'print("hello")' > deb/usr/lib/python3/dist-packages/greeting.py
@@ -27,7 +27,9 @@ const MICROMAMBA: &str = r#"#!/bin/sh
 PATH=/usr/bin:/bin
 while [ "$1" != --prefix ]; do shift; done
 mkdir -p "$2/conda-meta"
-touch "$2/conda-meta/my-tool-3.1-h0_0.json" "$2/conda-meta/zlib-1.3-h0_0.json" "$HOME/environments"
+echo '{ "subdir": "linux-64" }' > "$2/conda-meta/my-tool-3.1-h0_0.json"
+echo '{ "subdir": "noarch" }' > "$2/conda-meta/zlib-1.3-h0_0.json"
+touch "$HOME/environments"
 "#;
 
 /// A working directory, which is also the home folder and has the cache and the only folder of `PATH`.
@@ -187,6 +189,30 @@ fn packages_are_unpacked_once_and_only_into_the_cache() {
     assert_eq!(computer.names_in("."), ["bin", "cache", "s.toml"]);
     fs::remove_dir_all(computer.path("bin")).unwrap();
     assert_eq!(computer.run("unpack s.toml", 0), "cached    debian:greeter: greeter 1.2\n");
+}
+
+#[test]
+fn another_package_or_version_than_the_requested_one_is_refused() {
+    let computer = Computer::new("", "true").with_package_managers();
+    for (name, found) in [
+        ("debian:greeter=1.1", "greeter 1.2"),
+        ("debian:other", "greeter 1.2"),
+        ("conda:my-tool=3.10", "my-tool 3.1"),
+        ("conda:my-tool=3.1=h1_0", "h0_0"),
+        ("conda:other", "my-tool 3.1"),
+    ] {
+        let error = computer.run(&format!("unpack {name}"), 2);
+        assert!(error.contains(found), "{error}");
+    }
+    assert_eq!((computer.names_in("cache/debian").len(), computer.names_in("cache/conda").len()), (0, 0));
+    computer.run("unpack debian:greeter=1.2 debian:welcomer conda:my-tool=3 conda:my-tool=3.1=h0_0", 0);
+}
+
+#[test]
+fn a_package_for_another_platform_is_refused() {
+    let computer = Computer::new("", "true");
+    computer.write("bin/micromamba", &MICROMAMBA.replace("linux-64", "osx-arm64"));
+    assert!(computer.run("unpack conda:my-tool", 2).contains("my-tool for osx-arm64"));
 }
 
 #[test]

@@ -17,7 +17,7 @@ pub(crate) mod tools;
 pub(crate) mod unpacking;
 
 use std::path::{Path, PathBuf};
-use std::{fmt, fs};
+use std::{fmt, fs, io};
 
 use stormglass_plan::problem::Problem;
 
@@ -156,6 +156,20 @@ impl<'t> Package<'t> {
             (_, Some(release)) => format!("{}/{release}", self.name),
             _ => self.name.to_owned(),
         }
+    }
+
+    /// The error for a package manager that has brought something else. Each of the `versions` is a name and a version.
+    fn not_among(&self, versions: &[String], manager: &str) -> io::Error {
+        let mut found = versions.to_vec();
+        if found.iter().any(|line| line.split(' ').next() == Some(self.name)) {
+            found.retain(|line| line.split(' ').next() == Some(self.name));
+        }
+        found.sort();
+        io::Error::other(format!(
+            "`{manager}` was asked for {}, but has brought {}; check the name, and the settings of `{manager}`",
+            self.request(),
+            found.join(", ")
+        ))
     }
 
     /// Its folder inside the cache.

@@ -7,9 +7,10 @@ use std::process::Command;
 use std::{fs, io};
 
 use super::servers::Computer;
-use super::{ACCOUNTS, FILES, scripts, tools};
+use super::{ACCOUNTS, FILES, Package, scripts, tools};
 
 const CURE: &str = "packages of Debian need Debian or Ubuntu; elsewhere, install the programs yourself and write `packages = []`";
+const STATUS: &str = "/var/lib/dpkg/status";
 /// The file with the names of the packages that the computer had.
 const INSTALLED: &str = "installed";
 /// The sources and proxies of the computer apply. Its hooks do not, because they change files outside the cache.
@@ -25,34 +26,42 @@ Dir::Cache::srcpkgcache "srcpkgcache.bin";
 #clear Acquire::IndexTargets::deb::DEP-11;
 "#;
 
-/// The packages that are installed on this computer, with their versions.
+/// The packages for x86-64 that are installed on this computer, with their versions.
 pub(super) fn installed() -> BTreeMap<String, String> {
-    let status = fs::read_to_string("/var/lib/dpkg/status").unwrap_or_default();
+    installed_in(&fs::read_to_string(STATUS).unwrap_or_default(), is_native)
+}
+
+fn installed_in(status: &str, is_wanted: fn(&str) -> bool) -> BTreeMap<String, String> {
     let entry = |paragraph: &str| {
         let field = |name: &str| paragraph.lines().find_map(|line| line.strip_prefix(name));
         field("Status: ").filter(|status| status.ends_with(" installed"))?;
+        field("Architecture: ").filter(|architecture| is_wanted(architecture))?;
         Some((field("Package: ")?.to_owned(), field("Version: ")?.to_owned()))
     };
     status.split("\n\n").filter_map(entry).collect()
+}
+
+fn is_native(architecture: &str) -> bool {
+    ["amd64", "all"].contains(&architecture)
 }
 
 /// Whether the computer has lost a package since this folder was unpacked. That may be a dependency which the folder lacks. A folder
 /// without accounts is outdated too.
 pub(super) fn is_outdated(folder: &Path) -> bool {
     fs::read_to_string(folder.join(INSTALLED)).is_ok_and(|before| {
-        let now = installed();
+        let now = installed_in(&fs::read_to_string(STATUS).unwrap_or_default(), |_| true);
         !folder.join(ACCOUNTS).exists() || before.lines().any(|name| !now.contains_key(name))
     })
 }
 
 /// Unpacks a package into `folder`, and returns the lines with the versions, and warnings. Calls with the same `work` share the lists of packages.
 pub(super) fn unpack(
-    request: &str,
-    release: Option<&str>,
+    package: &Package<'_>,
     computer: &Computer,
     folder: &Path,
     work: &Path,
 ) -> io::Result<(Vec<String>, Vec<String>)> {
+    let (request, release) = (&package.request(), package.release);
     let work = &work.join(format!("apt-{}", release.unwrap_or_default()));
     let (archives, files) = (work.join("archives"), folder.join(FILES));
     // An earlier request that has failed may have left some.
@@ -68,20 +77,26 @@ pub(super) fn unpack(
     }
     let order = download(request, release, work)?;
     let (mut versions, control) = (Vec::new(), tempfile::tempdir_in(work)?);
+    let mut has_requested = false;
     for entry in archives.read_dir()? {
         let archive = entry?.path();
         if archive.extension().is_some_and(|extension| extension == "deb") {
-            let show = ["--showformat=${Package} ${Version}", "--show"];
-            let version = tools::run(Command::new("dpkg-deb").args(show).arg(&archive), CURE)?;
+            let show = ["--showformat=${Package} ${Version}\n${Provides}", "--show"];
+            let shown = tools::run(Command::new("dpkg-deb").args(show).arg(&archive), CURE)?;
+            let (version, provided) = shown.split_once('\n').unwrap_or((&shown, ""));
+            has_requested |= is_requested(package, version, provided);
             let scripts = control.path().join(version.split(' ').next().unwrap_or_default());
             tools::run(Command::new("dpkg-deb").arg("--control").arg(&archive).arg(scripts), CURE)?;
-            versions.push(version);
+            versions.push(version.to_owned());
             tools::run(Command::new("dpkg-deb").arg("--extract").arg(&archive).arg(&files), CURE)?;
         }
     }
     fs::remove_dir_all(archives)?;
     if versions.is_empty() {
         return Err(io::Error::other("`apt-get` has downloaded nothing; name a package that is not virtual"));
+    }
+    if !has_requested {
+        return Err(package.not_among(&versions, "apt-get"));
     }
     // These are links into `/usr` on the computer, which a folder of a layer would hide.
     for name in ["bin", "sbin", "lib", "lib64"] {
@@ -100,6 +115,16 @@ pub(super) fn unpack(
         None => scripts::run(&order, computer, control.path(), folder)?,
     };
     Ok((versions, warnings))
+}
+
+/// Whether a name with its version is the requested package. Without a version, a package that provides the name is too.
+fn is_requested(package: &Package<'_>, name_and_version: &str, provided: &str) -> bool {
+    let is_named =
+        |entry: &str| entry.split_whitespace().next().is_some_and(|it| it.eq_ignore_ascii_case(package.name));
+    match package.version {
+        Some(version) => name_and_version.eq_ignore_ascii_case(&format!("{} {version}", package.name)),
+        None => is_named(name_and_version) || provided.split(',').any(is_named),
+    }
 }
 
 /// Downloads a package and the dependencies that the computer lacks, or that are servers. Returns their names in the order of their scripts.
@@ -188,4 +213,18 @@ fn merge(from: &Path, to: &Path) -> io::Result<()> {
 
 fn is_folder(path: &Path) -> bool {
     path.symlink_metadata().is_ok_and(|about| about.is_dir())
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_package_for_another_architecture_is_not_installed() {
+        let status = [("a", "amd64", 1), ("a", "i386", 2), ("b", "i386", 3), ("c", "all", 4)].map(|(name, kind, version)| {
+            format!("Package: {name}\nStatus: install ok installed\nArchitecture: {kind}\nVersion: {version}\n\n")
+        });
+        let expected = [("a", "1"), ("c", "4")].map(|(name, version)| (name.to_owned(), version.to_owned()));
+        assert_eq!(installed_in(&status.concat(), is_native), expected.into());
+    }
 }

@@ -92,8 +92,8 @@ fn add(package: &Package<'_>, computer: &Computer, cache: &Path, work: &Work) ->
     let new = own.join("new");
     fs::create_dir(&new)?;
     let (mut versions, warnings) = match package.origin {
-        Origin::Debian => debian::unpack(&package.request(), package.release, computer, &new, work)?,
-        Origin::Conda => (conda::unpack(&package.request(), &new, work)?, Vec::new()),
+        Origin::Debian => debian::unpack(package, computer, &new, work)?,
+        Origin::Conda => (conda::unpack(package, &new, work)?, Vec::new()),
     };
     versions.sort();
     fs::write(new.join(VERSIONS), versions.join("\n") + "\n")?;
