@@ -2,6 +2,7 @@
 
 mod building;
 mod cache;
+mod choice;
 mod giving_up;
 mod life;
 mod mounts;

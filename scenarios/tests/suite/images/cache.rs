@@ -22,7 +22,7 @@ fn application(folder: &TempDir, name: &str, word: &str) -> Vec<PathBuf> {
     layout(&folder.path().join(name), &format!("{name}:1"), &config, &[shell(), own.bytes()])
 }
 
-fn stack(folder: &TempDir, service: &str) {
+pub(super) fn stack(folder: &TempDir, service: &str) {
     write(folder, "compose.yaml", &format!("name: shop\nservices: {{ app: {{ {service} }} }}"));
 }
 
@@ -36,13 +36,17 @@ fn shell_command(folder: &TempDir, script: &str) {
     assert!(Command::new("sh").args(["-ec", script]).current_dir(folder).status().unwrap().success());
 }
 
-/// The command with scripts as its engines, and without the right of root to ignore permissions. Each call of Docker is added to `asked`.
+/// The command with a script as Docker.
 fn command(folder: &TempDir, docker: &str, line: &str) -> Command {
+    command_with_engine(folder, ("docker", docker), line)
+}
+
+/// The command with a script as its only engine, and without the right of root to ignore permissions. Each call of the engine is added to `asked`.
+fn command_with_engine(folder: &TempDir, (engine, cases): (&str, &str), line: &str) -> Command {
     fs::create_dir_all(folder.path().join("bin")).unwrap();
-    let docker = format!("echo \"$@\" >> asked\ncase $1 in\n{docker}\nesac");
-    for (name, script) in
-        [("docker", docker.as_str()), ("podman", "exit 1"), ("buildah", "exit 1"), ("skopeo", "exit 1")]
-    {
+    let working = format!("echo \"$@\" >> asked\ncase $1 in\n{cases}\nesac");
+    for name in ["docker", "podman", "buildah", "skopeo"] {
+        let script = if name == engine { working.as_str() } else { "exit 1" };
         let (path, script) = (folder.path().join("bin").join(name), format!("#!/bin/sh\n{script}"));
         if fs::read_to_string(&path).ok().as_ref() != Some(&script) {
             fs::write(&path, script).unwrap();
@@ -60,8 +64,13 @@ fn command(folder: &TempDir, docker: &str, line: &str) -> Command {
 }
 
 #[track_caller]
-fn run_with(folder: &TempDir, docker: &str, line: &str, code: i32) -> String {
-    let output = command(folder, docker, line).output().unwrap();
+pub(super) fn run_with(folder: &TempDir, docker: &str, line: &str, code: i32) -> String {
+    run_with_engine(folder, ("docker", docker), line, code)
+}
+
+#[track_caller]
+pub(super) fn run_with_engine(folder: &TempDir, engine: (&str, &str), line: &str, code: i32) -> String {
+    let output = command_with_engine(folder, engine, line).output().unwrap();
     let text = String::from_utf8([output.stdout, output.stderr].concat()).unwrap();
     assert_eq!(output.status.code(), Some(code), "{line}\n{text}");
     text
@@ -154,7 +163,7 @@ fn the_cache_of_an_earlier_release_works_and_is_completed() {
 
 /// Starts `unpack`, and returns when Docker has written a part of the image.
 fn stalled(folder: &TempDir) -> Child {
-    let docker = "image) echo id;;\nsave) echo part > \"${2#*=}\"; echo > started; exec sleep 999;;";
+    let docker = "image) printf %064d 1;;\nsave) echo part > \"${2#*=}\"; echo > started; exec sleep 999;;";
     let child = command(folder, docker, "unpack compose.yaml")
         .process_group(0)
         .stderr(Stdio::null())
@@ -219,7 +228,8 @@ fn a_build_gets_its_network() {
     let folder = tempdir().unwrap();
     application(&folder, "app", "word");
     stack(&folder, "build: { context: app, network: none }");
-    run_with(&folder, "image) echo id;;\nsave) tar -czf \"${2#*=}\" -C app .;;", "unpack compose.yaml", 0);
+    let docker = "image) grep -o 'sha256:[0-9a-f]*' app/index.json;;\nsave) tar -czf \"${2#*=}\" -C app .;;";
+    run_with(&folder, docker, "unpack compose.yaml", 0);
     assert!(read(&folder, "asked").contains("--tag=shop-app --network=none "));
 }
 

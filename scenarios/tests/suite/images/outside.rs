@@ -83,7 +83,7 @@ fn an_image_is_pulled_from_its_registry_once() {
 #[ignore = "needs Skopeo: just servers-test"]
 fn a_build_goes_to_the_engine_before_each_run() {
     let folder = tempdir().unwrap();
-    let engine = "#!/bin/sh\ncase $1 in\n build) echo \"$@\" > asked;;\n image) sha256sum < saved.tar;;\n save) gzip < saved.tar > \"${2#*=}\";;\nesac";
+    let engine = "#!/bin/sh\ncase $1 in\n build) echo \"$@\" > asked;;\n image) tar -xOf saved.tar manifest.json | grep -o '[0-9a-f]*[.]json' | cut -c-64;;\n save) gzip < saved.tar > \"${2#*=}\";;\nesac";
     write(&folder, "docker", engine);
     fs::set_permissions(folder.path().join("docker"), PermissionsExt::from_mode(0o755)).unwrap();
     write(

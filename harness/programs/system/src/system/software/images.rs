@@ -78,6 +78,9 @@ pub(crate) fn find(written: &str, path: &str) -> Result<Arc<Image>, Problem> {
         {
             digest
         }
+        (_, Name::File(file, tag)) if let Some(why) = fetching::ambiguity(file, tag.as_deref()) => {
+            return Err(Problem::new(path, format!("the image `{written}` cannot be used: {why}")));
+        }
         (Some(_), _) => return Err(missing("has changed since it was unpacked")),
         (None, _) => return Err(missing("is not unpacked")),
     };

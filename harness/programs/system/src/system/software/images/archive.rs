@@ -4,7 +4,7 @@ use std::fs::File;
 use std::io::{self, Read};
 use std::path::{Path, PathBuf};
 
-use serde_json::Value;
+use serde_json::{Value, json};
 
 use super::compression::{self, Blob};
 use super::digits_of;
@@ -51,30 +51,73 @@ impl Archive {
         })
     }
 
-    /// Its images for Linux on x86-64.
+    /// Its images for Linux on x86-64. If it has none, those that only their configurations show to be for another platform are returned, so
+    /// that the error can name that platform.
     pub(super) fn manifests(&self) -> io::Result<Vec<Manifest>> {
-        let texts = |list: &Value| Vec::from_iter(items(list).filter_map(Value::as_str).map(str::to_owned));
-        if self.blob("manifest.json").is_ok() {
-            let manifest = |it: &Value| Manifest {
-                names: texts(&it["RepoTags"]),
-                config: it["Config"].as_str().unwrap_or_default().to_owned(),
-                layers: texts(&it["Layers"]),
-            };
-            return Ok(items(&self.json("manifest.json")?).map(manifest).collect());
-        }
-        self.blob("index.json").map_err(|_| invalid("it has neither manifest.json nor index.json; `docker save` writes such an archive, and `docker export` does not"))?;
-        let mut found = Vec::new();
-        for descriptor in items(&self.json("index.json")?["manifests"]) {
-            let names = NAME_KEYS
-                .iter()
-                .filter_map(|key| descriptor["annotations"][key].as_str())
-                .map(str::to_owned)
-                .collect();
-            found.extend(
-                self.manifest(descriptor, DEEPEST_INDEX)?.map(|manifest| Manifest { names, ..manifest }),
-            );
+        let mut found = match (self.blob("manifest.json").is_ok(), self.blob("index.json").is_ok()) {
+            (false, false) => {
+                return Err(invalid(
+                    "it has neither manifest.json nor index.json; `docker save` writes such an archive, and `docker export` does not",
+                ));
+            }
+            (false, true) => self.indexed()?,
+            (true, has_index) => {
+                // With its containerd store, Docker lists only the platform of its own computer, and the index has the others.
+                let listed = self.listed()?;
+                let needs_index = has_index && listed.iter().any(|it| self.is_foreign(it));
+                let indexed = needs_index.then(|| self.indexed().ok()).flatten();
+                indexed.filter(|it| !it.is_empty()).unwrap_or(listed)
+            }
+        };
+        if !found.iter().all(|it| self.is_foreign(it)) {
+            found.retain(|it| !self.is_foreign(it));
         }
         Ok(found)
+    }
+
+    /// The image whose configuration, manifest or index has this digest.
+    pub(super) fn with_digest(&self, digest: &str) -> io::Result<Option<Manifest>> {
+        for manifest in self.manifests()? {
+            if self.configuration(&manifest)?.1 == digest {
+                return Ok(Some(manifest));
+            }
+        }
+        let descriptor = json!({ "digest": digest });
+        let is_manifest = |it: Value| it["manifests"].is_array() || it["layers"].is_array();
+        match self.json(&blob(&descriptor)?).is_ok_and(is_manifest) {
+            true => self.manifest(&descriptor, DEEPEST_INDEX)?.ok_or_else(no_image).map(Some),
+            false => Ok(None),
+        }
+    }
+
+    /// The images in `manifest.json`.
+    fn listed(&self) -> io::Result<Vec<Manifest>> {
+        let texts = |list: &Value| Vec::from_iter(items(list).filter_map(Value::as_str).map(str::to_owned));
+        let manifest = |it: &Value| Manifest {
+            names: texts(&it["RepoTags"]),
+            config: it["Config"].as_str().unwrap_or_default().to_owned(),
+            layers: texts(&it["Layers"]),
+        };
+        Ok(items(&self.json("manifest.json")?).map(manifest).collect())
+    }
+
+    /// The images in `index.json`. Of those with the same names, only the lowest variant counts.
+    fn indexed(&self) -> io::Result<Vec<Manifest>> {
+        let (index, mut found) = (self.json("index.json")?, Vec::<(&str, Manifest)>::new());
+        for descriptor in by_variant(&index) {
+            let names = NAME_KEYS.iter().filter_map(|key| descriptor["annotations"][key].as_str());
+            let (names, own) = (Vec::from_iter(names.map(str::to_owned)), variant(descriptor));
+            if !found.iter().any(|(other, it)| *other < own && it.names == names && !self.is_foreign(it)) {
+                let manifest = self.manifest(descriptor, DEEPEST_INDEX)?;
+                found.extend(manifest.map(|manifest| (own, Manifest { names, ..manifest })));
+            }
+        }
+        Ok(found.into_iter().map(|(_, manifest)| manifest).collect())
+    }
+
+    /// Whether the configuration of an image is for another platform. Descriptors need not say so.
+    fn is_foreign(&self, manifest: &Manifest) -> bool {
+        self.json(&manifest.config).is_ok_and(|config| !is_supported(&config))
     }
 
     fn manifest(&self, descriptor: &Value, depth: u32) -> io::Result<Option<Manifest>> {
@@ -86,14 +129,16 @@ impl Archive {
                 kind.contains(".manifest.") || kind.contains(".index.")
             })
             || descriptor["annotations"]["vnd.docker.reference.type"] == "attestation-manifest"
-            || !platform.is_null() && (platform["os"] != "linux" || platform["architecture"] != "amd64")
+            || !platform.is_null() && !is_supported(platform)
         {
             return Ok(None);
         }
         let document = self.json(&blob(descriptor)?)?;
         if document["manifests"].is_array() {
-            return items(&document["manifests"])
-                .find_map(|inner| self.manifest(inner, depth - 1).transpose())
+            return by_variant(&document)
+                .into_iter()
+                .filter_map(|inner| self.manifest(inner, depth - 1).transpose())
+                .find(|inner| !inner.as_ref().is_ok_and(|it| self.is_foreign(it)))
                 .transpose();
         }
         if is_other(&document["config"]["mediaType"], &|kind| CONFIG_TYPES.contains(&kind))
@@ -175,6 +220,27 @@ fn index(path: &Path, work: Option<&Work>) -> io::Result<Tree<Blob>> {
 
 fn items(list: &Value) -> impl Iterator<Item = &Value> {
     list.as_array().into_iter().flatten()
+}
+
+/// Whether a platform or a configuration is for Linux on x86-64.
+fn is_supported(platform: &Value) -> bool {
+    platform["os"] == "linux" && platform["architecture"] == "amd64"
+}
+
+/// The level of x86-64 that an image needs. Every processor has `v1`.
+fn variant(descriptor: &Value) -> &str {
+    descriptor["platform"]["variant"].as_str().filter(|it| !it.is_empty()).unwrap_or("v1")
+}
+
+/// The descriptors of an index, with the lowest variant first, which is the one that `--platform=linux/amd64` means.
+fn by_variant(index: &Value) -> Vec<&Value> {
+    let mut descriptors = Vec::from_iter(items(&index["manifests"]));
+    descriptors.sort_by_key(|it| variant(it));
+    descriptors
+}
+
+pub(super) fn no_image() -> io::Error {
+    invalid("it has no image for Linux on x86-64")
 }
 
 /// The path of what a descriptor names.

@@ -6,6 +6,8 @@ use std::process::Command;
 
 use stormglass_files::programs::Build;
 
+use super::archive::{Archive, Manifest};
+use super::{Config, digits_of};
 use crate::system::software::cache::Work;
 use crate::system::software::packages::tools;
 
@@ -28,21 +30,52 @@ impl Engine {
         ENGINES.into_iter().find_map(|engine| Some((engine, engine.id_of(name).ok()?)))
     }
 
+    /// The id of the image that a name means now, as `sha256:…`.
     pub(super) fn id_of(self, name: &str) -> io::Result<String> {
-        let id = match self.0 {
-            "buildah" => self.run(&["inspect", "--type=image", "--format={{.FromImageID}}", name]),
-            _ => self.run(&["image", "inspect", "--format={{.Id}}", name]),
-        };
-        id.map(|id| id.trim().to_owned())
+        let answer = self.inspect(name, ".Id", ".FromImageID")?;
+        let id = format!("sha256:{}", answer.trim().trim_start_matches("sha256:"));
+        match digits_of(&id) {
+            Some(_) => Ok(id),
+            None => Err(io::Error::other(format!(
+                "`{}` gives {:?} as its id; expected a digest of SHA-256",
+                self.0,
+                answer.trim()
+            ))),
+        }
     }
 
-    pub(super) fn save(self, name: &str, file: &Path) -> io::Result<()> {
-        let file = file.display();
+    /// Saves an image into an archive. A name would not do: without a tag, it means all its tags, and it can change meanwhile.
+    pub(super) fn save(self, id: &str, file: &Path) -> io::Result<()> {
+        let (file, id) = (file.display(), self.own_form(id));
         match self.0 {
-            "buildah" => self.run(&["push", "--quiet", name, &format!("docker-archive:{file}")]),
-            _ => self.run(&["save", &format!("--output={file}"), name]),
+            "buildah" => self.run(&["push", "--quiet", id, &format!("docker-archive:{file}")]),
+            _ => self.run(&["save", &format!("--output={file}"), id]),
         }
         .map(drop)
+    }
+
+    /// The image with this id in the archive that [`Engine::save`] has written.
+    ///
+    /// An id is the digest of a configuration, or in Docker's containerd store that of a manifest or an index. Podman and Buildah compute
+    /// another id for an image that they have pulled in chunks, so such an image must be the only one, and have the same layers.
+    pub(super) fn saved(self, id: &str, archive: &Archive) -> io::Result<Manifest> {
+        if let Some(manifest) = archive.with_digest(id)? {
+            return Ok(manifest);
+        }
+        let mut manifests = archive.manifests()?;
+        let configs = manifests.iter().map(|it| archive.configuration(it)).collect::<io::Result<Vec<_>>>()?;
+        if let [(config, _)] = &configs[..]
+            && self.0 != "docker"
+            && serde_json::from_slice::<Config>(config)?.layers() == self.layers_of(id)?
+        {
+            return Ok(manifests.remove(0));
+        }
+        let found = Vec::from_iter(configs.into_iter().map(|(_, digest)| digest)).join(", ");
+        Err(io::Error::other(format!(
+            "`{}` was asked for the image {id}, but has saved {}; save the image yourself, and name it as `docker-archive:FILE`",
+            self.0,
+            if found.is_empty() { "none for Linux on x86-64" } else { &found }
+        )))
     }
 
     pub(super) fn pull(self, reference: &str) -> io::Result<()> {
@@ -68,6 +101,26 @@ impl Engine {
         command.args(build.target.iter().map(|target| format!("--target={target}")));
         command.args(build.args.iter().map(|(name, value)| format!("--build-arg={name}={value}")));
         tools::run(command.arg("--").arg(&build.context), "").map(drop)
+    }
+
+    /// The digests of the layers of an image, without compression.
+    fn layers_of(self, id: &str) -> io::Result<Vec<String>> {
+        let list = self.inspect(self.own_form(id), ".RootFS.Layers", ".OCIv1.RootFS.DiffIDs")?;
+        Ok(list.trim().trim_matches(['[', ']']).split_whitespace().map(str::to_owned).collect())
+    }
+
+    fn inspect(self, image: &str, field: &str, field_of_buildah: &str) -> io::Result<String> {
+        match self.0 {
+            "buildah" => {
+                self.run(&["inspect", "--type=image", &format!("--format={{{{{field_of_buildah}}}}}"), image])
+            }
+            _ => self.run(&["image", "inspect", &format!("--format={{{{{field}}}}}"), image]),
+        }
+    }
+
+    /// An id as this engine prints it.
+    fn own_form(self, id: &str) -> &str {
+        if self.0 == "docker" { id } else { id.trim_start_matches("sha256:") }
     }
 
     fn run(self, arguments: &[&str]) -> io::Result<String> {

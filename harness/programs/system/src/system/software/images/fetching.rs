@@ -8,7 +8,7 @@ use std::path::Path;
 
 use stormglass_files::programs::Build;
 
-use super::archive::{Archive, Manifest};
+use super::archive::{Archive, Manifest, no_image};
 use super::engines::{self, Engine};
 use super::names::{Entry, Name};
 use super::store::Store;
@@ -17,6 +17,8 @@ use crate::system::software::cache::{self, IMAGES, Work, check_interruption, is_
 
 const INCOMPLETE: &str = "an earlier release has unpacked it without its FIFOs, devices, hard links and extended attributes; \
     to add them, give `stormglass unpack` its archive or its name after `image:`";
+
+const UNCONFIRMED: &str = " (the archive does not confirm this digest)";
 
 /// When the registry of an image is asked.
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -98,10 +100,10 @@ fn from_file(
     let fetched = cached_or(known, cache, || {
         let archive = Archive::open(path, Some(work))?;
         let (manifests, store) = (meant(&archive, tag)?, Store::lock(cache, work)?);
-        let (mut digests, mut loaded) = (Vec::new(), Vec::new());
+        let (all, mut digests, mut loaded) = (names_in(&archive.manifests()?), Vec::new(), Vec::new());
         for manifest in &manifests {
             let digest = store.add(&archive, manifest)?;
-            for (own, reference) in manifest.names.iter().flat_map(|own| Name::of_archive(own)) {
+            for (own, reference) in manifest.names.iter().flat_map(|own| Name::of_archive(own, &all)) {
                 if reference.entry(cache).is_none_or(|entry| entry.digest != digest) {
                     reference.remember(
                         cache,
@@ -109,17 +111,15 @@ fn from_file(
                         work,
                     )?;
                 }
-                loaded.push(own);
+                let remark = if is_confirmed(own, &digest, &archive) { "" } else { UNCONFIRMED };
+                loaded.push(format!("{own}{remark}"));
             }
             digests.push(digest);
         }
         digests.dedup();
         match &digests[..] {
             [digest] => name.remember(cache, &Entry { digest: digest.clone(), stamp }, work)?,
-            _ if loaded.is_empty() => {
-                let all = names_in(&manifests);
-                return Err(io::Error::other(format!("it has several images; add `:` and one of {all}")));
-            }
+            _ if loaded.is_empty() => return Err(several(&manifests)),
             _ => {}
         }
         let origin =
@@ -130,6 +130,20 @@ fn from_file(
         Some(digest) => Ok((digest, String::new())),
         None => Err(error),
     })
+}
+
+/// Whether a name has no digest, or one that leads to this image. A tool that copies an image can change its manifest and keep its name.
+fn is_confirmed(name: &str, image: &str, archive: &Archive) -> bool {
+    let image_of = |digest| Some(archive.configuration(&archive.with_digest(digest).ok()??).ok()?.1);
+    name.split_once('@').is_none_or(|(_, digest)| image_of(digest).is_some_and(|found| found == image))
+}
+
+/// The error for a name that means several images of an archive.
+pub(super) fn ambiguity(path: &Path, tag: Option<&str>) -> Option<io::Error> {
+    let archive = Archive::open(path, None).ok()?;
+    let manifests = meant(&archive, tag).ok()?;
+    let digest = |manifest: &Manifest| Some(archive.configuration(manifest).ok()?.1);
+    manifests.iter().any(|it| digest(it) != digest(&manifests[0])).then(|| several(&manifests))
 }
 
 /// The digest of the image in an archive, if the cache has it. A read-only cache cannot remember that the archive was copied or touched.
@@ -148,21 +162,29 @@ fn meant(archive: &Archive, tag: Option<&str>) -> io::Result<Vec<Manifest>> {
     if let Some(tag) = tag {
         let wanted = Name::parse(tag).ok();
         let is_meant = |own: &String| {
-            let mut names = Name::of_archive(own).into_iter().map(|(_, name)| name).chain(Name::parse(own));
+            let mut names =
+                Name::of_archive(own, &all).into_iter().map(|(_, name)| name).chain(Name::parse(own));
             tag == own || names.any(|name| Some(name) == wanted)
         };
         manifests.retain(|manifest| manifest.names.iter().any(is_meant));
     }
     match manifests.is_empty() {
-        true if all.is_empty() => Err(io::Error::other("it has no image for Linux on x86-64")),
-        true => Err(io::Error::other(format!("it has only {all}"))),
+        true if all.is_empty() => Err(no_image()),
+        true => Err(io::Error::other(format!("it has only {}", shown(&all)))),
         false => Ok(manifests),
     }
 }
 
-fn names_in(manifests: &[Manifest]) -> String {
-    let names = manifests.iter().flat_map(|manifest| &manifest.names);
-    Vec::from_iter(names.map(|it| it.escape_debug().to_string())).join(", ")
+fn names_in(manifests: &[Manifest]) -> Vec<String> {
+    manifests.iter().flat_map(|manifest| manifest.names.clone()).collect()
+}
+
+fn shown(names: &[String]) -> String {
+    Vec::from_iter(names.iter().map(|it| it.escape_debug().to_string())).join(", ")
+}
+
+fn several(manifests: &[Manifest]) -> io::Error {
+    io::Error::other(format!("it has several images; add `:` and one of {}", shown(&names_in(manifests))))
 }
 
 fn by_reference(
@@ -191,22 +213,12 @@ fn by_reference(
         (None, _) if pull == Pull::Always => None,
         (None, _) => Engine::with(written),
     };
-    let add = |save: &dyn Fn(&Path) -> io::Result<(&'static str, String)>| {
-        let file = work.path()?.join("image.tar");
-        let (origin, stamp) = save(&file)?;
-        let archive = Archive::open(&file, Some(work))?;
-        let (manifests, store) = (meant(&archive, None)?, Store::lock(cache, work)?);
-        let digest = store.add(&archive, &manifests[0])?;
-        name.remember(cache, &Entry { digest: digest.clone(), stamp }, work)?;
-        Ok((digest, format!(", from {origin}")))
-    };
     match (own, cached) {
         (Some((engine, id)), cached) => {
             // Most engines know an image by the digest of its configuration.
-            let is_same =
-                |entry: &Entry| entry.stamp == id || digits_of(&entry.digest) == id.rsplit(':').next();
-            let save = |file: &Path| engine.save(written, file).map(|()| (engine.0, id.clone()));
-            cached_or(cached.filter(is_same).map(|entry| entry.digest), cache, || add(&save))
+            let is_same = |entry: &Entry| entry.stamp == id || entry.digest == id;
+            let known = cached.filter(is_same).map(|entry| entry.digest);
+            cached_or(known, cache, || from_engine(&name, (engine, &id), cache, work))
         }
         (None, Some(entry)) if pull != Pull::Always || build.is_some() => Ok((entry.digest, String::new())),
         (None, _) if pull == Pull::Never => Err(io::Error::other(format!(
@@ -216,17 +228,32 @@ fn by_reference(
         (None, _) => {
             writeln!(out, "pulling   {written}")?;
             out.flush()?;
-            add(&|file| download(reference, file))
+            let Some(engine) = Engine::first() else { return from_registry(&name, cache, work) };
+            engine.pull(reference)?;
+            from_engine(&name, (engine, &engine.id_of(reference)?), cache, work)
         }
     }
 }
 
-/// Returns who has pulled it, and the id for it.
-fn download(reference: &str, file: &Path) -> io::Result<(&'static str, String)> {
-    let Some(engine) = Engine::first() else {
-        return engines::download(reference, file).map(|()| ("its registry", String::new()));
+fn from_engine(name: &Name, (engine, id): (Engine, &str), cache: &Path, work: &Work) -> io::Result<Fetched> {
+    let file = work.path()?.join("image.tar");
+    engine.save(id, &file)?;
+    let archive = Archive::open(&file, Some(work))?;
+    let (manifest, store) = (engine.saved(id, &archive)?, Store::lock(cache, work)?);
+    let digest = store.add(&archive, &manifest)?;
+    name.remember(cache, &Entry { digest: digest.clone(), stamp: id.to_owned() }, work)?;
+    Ok((digest, format!(", from {}", engine.0)))
+}
+
+fn from_registry(name: &Name, cache: &Path, work: &Work) -> io::Result<Fetched> {
+    let file = work.path()?.join("image.tar");
+    engines::download(&name.to_string(), &file)?;
+    let archive = Archive::open(&file, Some(work))?;
+    let [manifest] = &meant(&archive, None)?[..] else {
+        return Err(io::Error::other("`skopeo` was asked for one image, but has saved several"));
     };
-    engine.pull(reference)?;
-    engine.save(reference, file)?;
-    Ok((engine.0, engine.id_of(reference)?))
+    let store = Store::lock(cache, work)?;
+    let digest = store.add(&archive, manifest)?;
+    name.remember(cache, &Entry { digest: digest.clone(), stamp: String::new() }, work)?;
+    Ok((digest, ", from its registry".to_owned()))
 }

@@ -66,8 +66,15 @@ impl Name {
     /// What tells that a file has changed. It is empty if the file is missing.
     pub(super) fn stamp(&self) -> Option<String> {
         let Name::File(path, _) = self else { return None };
-        let about = if path.is_dir() { path.join("index.json") } else { path.clone() }.metadata();
-        Some(about.map(|it| format!("{} {}.{}", it.len(), it.mtime(), it.mtime_nsec())).unwrap_or_default())
+        let files = match path.is_dir() {
+            true => vec![path.join("index.json"), path.join("manifest.json")],
+            false => vec![path.clone()],
+        };
+        let abouts = files.iter().filter_map(|file| file.metadata().ok());
+        Some(
+            Vec::from_iter(abouts.map(|it| format!("{} {}.{}", it.len(), it.mtime(), it.mtime_nsec())))
+                .join(" "),
+        )
     }
 
     /// `None` unless the cache has its image.
@@ -92,14 +99,15 @@ impl Name {
         Ok(())
     }
 
-    /// The references that a name in an archive stands for. Podman and Buildah put `localhost/` before the names of what they build.
-    pub(super) fn of_archive(own: &str) -> Vec<(&str, Name)> {
+    /// The references that a name in an archive stands for. Podman and Buildah put `localhost/` before the names of what they build, so the
+    /// name without it counts too, unless that is among `all` names of the archive.
+    pub(super) fn of_archive<'n>(own: &'n str, all: &[String]) -> Vec<(&'n str, Name)> {
         // In a layout, a name can be a mere tag.
-        let names =
-            [own].into_iter().chain(own.strip_prefix("localhost/")).filter(|_| own.contains([':', '/']));
-        names
-            .filter_map(|it| Some((it, Name::parse(it).ok().filter(|it| matches!(it, Name::Reference(_)))?)))
-            .collect()
+        let is_whole = |name: &str| name.contains([':', '/']);
+        let reference = |name: &str| Name::parse(name).ok().filter(|it| matches!(it, Name::Reference(_)));
+        let is_free = |short: &&str| !all.iter().any(|it| is_whole(it) && reference(it) == reference(short));
+        let names = [own].into_iter().chain(own.strip_prefix("localhost/").filter(is_free));
+        names.filter(|_| is_whole(own)).filter_map(|it| Some((it, reference(it)?))).collect()
     }
 
     fn file(&self, cache: &Path) -> PathBuf {
