@@ -178,7 +178,7 @@ fn a_damaged_or_oversized_image_is_refused_and_leaves_nothing() {
     }
     fs::write(folder.path().join("export.tar"), &good).unwrap();
     assert!(run(&folder, "unpack docker-archive:export.tar", 2).contains("`docker export` does not"));
-    assert_eq!(fs::read_dir(folder.path().join("cache/images")).unwrap().count(), 0);
+    assert_eq!(fs::read_dir(folder.path().join("cache/images/v2")).unwrap().count(), 0);
 }
 
 #[test]

@@ -90,7 +90,7 @@ fn images_share_a_base_and_programs_do_not_notice() {
     shell_command(&folder, "tar -cf two.tar -C two .");
     run(&folder, "unpack oci-archive:two.tar", 0);
     let number = |image: &PathBuf| image.join("files/bin/sh").metadata().unwrap().ino();
-    let images = entries(&folder, "images", "sha256-");
+    let images = entries(&folder, "images/v2", "sha256-");
     assert_eq!((images.len(), number(&images[0])), (2, number(&images[1])));
     assert_eq!(printed(&folder), alone);
     assert!(alone[0].ends_with(" 1"), "{alone:?}");
@@ -111,19 +111,19 @@ fn cleaning_removes_what_no_name_leads_to() {
         listed.contains("an image without a name") && listed.contains("image:docker.io/library/app:1"),
         "{listed}"
     );
-    let counts = || ["images", "images/layers"].map(|inside| entries(&folder, inside, "sha256-").len());
+    let counts = || ["images/v2", "images/v2/layers"].map(|inside| entries(&folder, inside, "sha256-").len());
     assert_eq!(counts(), [2, 3]);
     run(&folder, "unpack --clean", 0);
     assert_eq!(counts(), [1, 2]);
     stack(&folder, "image: 'app:1'");
     assert!(printed(&folder)[0].starts_with("newer"));
     // This is how a running command marks its images.
-    let used = fs::File::open(&entries(&folder, "images", "sha256-")[0]).unwrap();
+    let used = fs::File::open(&entries(&folder, "images/v2", "sha256-")[0]).unwrap();
     used.lock_shared().unwrap();
     assert!(run(&folder, "unpack --clean --all", 0).contains("a running command uses it"));
     used.unlock().unwrap();
     run(&folder, "unpack --clean --all", 0);
-    assert_eq!((counts(), entries(&folder, "images/names", "").len()), ([0, 0], 0));
+    assert_eq!((counts(), entries(&folder, "images/v2/names", "").len()), ([0, 0], 0));
 }
 
 #[test]
@@ -144,21 +144,76 @@ fn a_complete_cache_may_be_read_only() {
     shell_command(&folder, "chmod -R u+w cache");
 }
 
+/// Moves the images to where the first version of the cache had them.
+fn make_outdated(folder: &TempDir) {
+    shell_command(folder, "cd cache/images; mv v2/* .; rmdir v2");
+}
+
 #[test]
-fn the_cache_of_an_earlier_release_works_and_is_completed() {
+fn the_images_of_an_earlier_release_must_be_unpacked_again_and_plans_then_find_them() {
     let folder = tempdir().unwrap();
     application(&folder, "app", "word");
     run(&folder, "unpack oci:app", 0);
-    shell_command(&folder, "cd cache/images; rm -r layers names/*.whole */details.json */notes");
+    let command = "command: [sh, -c, 'sleep 1; stormglass-assert always fine test 1 = 0; exec sleep 999']";
+    stack(&folder, &format!("image: 'app:1', pull_policy: never, {command}"));
+    run(&folder, "replay compose.yaml --seed 0 --shrink --save plan.toml", 1);
+    let before = run(&folder, "replay plan.toml", 1);
+    make_outdated(&folder);
+    for line in ["replay plan.toml", "unpack plan.toml"] {
+        let error = run_with(&folder, WITHOUT_IMAGES, line, 2);
+        assert!(
+            error.contains("images of an earlier release") && error.contains("`stormglass unpack"),
+            "{error}"
+        );
+    }
+    run(&folder, "unpack oci:app", 0);
+    assert_eq!(run(&folder, "replay plan.toml", 1), before);
+}
+
+#[test]
+fn a_wrong_image_that_an_earlier_release_has_cached_is_not_used() {
+    let folder = tempdir().unwrap();
+    application(&folder, "app", "wrong");
+    run(&folder, "unpack oci:app", 0);
+    make_outdated(&folder);
+    application(&folder, "app", "right");
+    let id = "grep -o 'sha256:[0-9a-f]*' app/index.json";
+    // The name leads to the wrong image, and has the id of the right one.
+    shell_command(&folder, &format!("printf %s $({id}) >> $(ls cache/images/names/docker.io* | head -n 1)"));
     stack(&folder, "image: 'app:1'");
-    assert!(
-        run_with(&folder, WITHOUT_IMAGES, "run compose.yaml --seeds 1", 0)
-            .contains("note: an earlier release")
+    run_with(
+        &folder,
+        &format!("image) {id};;\nsave) tar -cf \"${{2#*=}}\" -C app .;;"),
+        "unpack compose.yaml",
+        0,
     );
-    run(&folder, "unpack --clean", 0);
-    assert!(!run(&folder, "unpack oci:app", 0).contains("note"));
-    stack(&folder, "image: 'app:1', command: [sh, -c, 'stat -c \"> %F\" /pipe; exec sleep 999']");
-    assert_eq!(printed(&folder), ["fifo"]);
+    assert!(printed(&folder)[0].starts_with("right"));
+}
+
+#[test]
+fn cleaning_removes_the_images_of_an_earlier_release() {
+    let folder = tempdir().unwrap();
+    application(&folder, "app", "word");
+    run(&folder, "unpack oci:app", 0);
+    make_outdated(&folder);
+    assert!(
+        run(&folder, "unpack --remove image:app:1", 2).contains("`stormglass unpack --clean` removes it")
+    );
+    write(&folder, "cache/images/notes.txt", "not of Stormglass");
+    run(&folder, "unpack oci:app", 0);
+    run(&folder, "unpack --remove image:app:1", 0);
+    assert!(run(&folder, "unpack --list", 0).contains("MB  the image cache of an earlier release"));
+    run(&folder, "unpack oci:app", 0);
+    let used = fs::File::open(&entries(&folder, "images", "sha256-")[0]).unwrap();
+    used.lock_shared().unwrap();
+    assert!(run(&folder, "unpack --clean", 0).contains("a running command uses it"));
+    used.unlock().unwrap();
+    assert!(run(&folder, "unpack --clean", 0).contains("removed   the image cache of an earlier release"));
+    let mut left = entries(&folder, "images", "");
+    left.sort();
+    assert_eq!(left, ["notes.txt", "v2"].map(|name| folder.path().join("cache/images").join(name)));
+    let listed = run(&folder, "unpack --list", 0);
+    assert!(listed.contains("app:1") && !listed.contains("earlier release"), "{listed}");
 }
 
 /// Starts `unpack`, and returns when Docker has written a part of the image.
@@ -179,7 +234,7 @@ fn an_interrupted_unpack_leaves_nothing() {
     application(&folder, "other", "word");
     stack(&folder, "image: 'app:1'");
     shell_command(&folder, "mkfifo started");
-    let unfinished = || entries(&folder, "images", ".").len();
+    let unfinished = || entries(&folder, "images/v2", ".").len();
     // Ctrl-C reaches the whole group.
     for (signal, sign, end, left) in [
         ("INT", "-", (Some(130), None), 0),
@@ -207,7 +262,7 @@ fn concurrent_unpacks_share_their_base() {
     assert!(names.map(start).iter_mut().all(|child| child.wait().unwrap().success()));
     let names_of_shell = |image: &Path| image.join("files/bin/sh").metadata().unwrap().nlink();
     assert_eq!(
-        Vec::from_iter(entries(&folder, "images", "sha256-").iter().map(|it| names_of_shell(it))),
+        Vec::from_iter(entries(&folder, "images/v2", "sha256-").iter().map(|it| names_of_shell(it))),
         [4; 3]
     );
 }

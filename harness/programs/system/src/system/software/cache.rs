@@ -14,8 +14,10 @@ use std::{env, io};
 
 pub(crate) use work::{Work, remove_abandoned};
 
-/// The folder of the images inside the cache.
-pub(crate) const IMAGES: &str = "images";
+/// The folder inside the cache that has all versions of the images.
+pub(crate) const ALL_IMAGES: &str = "images";
+/// The current version. When its layout changes, or its entries may be wrong, raise the number and list the old folder in `images/outdated.rs`.
+pub(crate) const IMAGES: &str = "images/v2";
 
 static SIGNAL: OnceLock<Arc<AtomicUsize>> = OnceLock::new();
 

@@ -16,7 +16,7 @@ pub(crate) const USUAL_PATH: &str = "/usr/local/sbin:/usr/local/bin:/usr/sbin:/u
 pub(crate) struct Image {
     pub(crate) digest: String,
     pub(crate) files: Arc<ImageFiles>,
-    /// `None` if an earlier release has unpacked it.
+    /// What its files have beyond their content, owners and permissions, as the configuration of a host takes it.
     pub(crate) details: Option<Arc<ImageDetails>>,
     pub(crate) defaults: Defaults,
 }

@@ -1,11 +1,11 @@
 //! Images of containers, and their part of the cache.
 //!
-//! | in `images` | has |
+//! | in `images/v2` | has |
 //! |---|---|
 //! | `sha256-…/files` | all layers of the image whose configuration has this digest, merged, without FIFOs and devices |
 //! | `sha256-…/attributes` | the owners and permissions of those files, unless they are the usual ones |
 //! | `sha256-…/config.json` | its configuration |
-//! | `sha256-…/details.json`, `sha256-…/notes` | what else its files have, and a line for each kind of part that is dropped; an earlier release has written neither |
+//! | `sha256-…/details.json`, `sha256-…/notes` | what else its files have, and a line for each kind of part that is dropped |
 //! | `layers/sha256-…` | the entries and the files of the layer with this digest, which images share |
 //! | `names/NAME` | the digest that a name or a path had last, and what its source looked like then |
 
@@ -17,6 +17,7 @@ mod entry;
 pub(crate) mod fetching;
 mod layer;
 mod names;
+pub(crate) mod outdated;
 pub(crate) mod store;
 mod tree;
 
@@ -70,7 +71,8 @@ pub(crate) fn find(written: &str, path: &str) -> Result<Arc<Image>, Problem> {
             .help("run `stormglass unpack` with the name of the scenario or plan")
     };
     let name = Name::parse(written).map_err(|why| Problem::new(path, why))?;
-    let cache = cache::folder().map_err(|why| Problem::new(path, why.to_string()))?.join(IMAGES);
+    let root = cache::folder().map_err(|why| Problem::new(path, why.to_string()))?;
+    let cache = root.join(IMAGES);
     let digest = match (name.entry(&cache), &name) {
         (Some(entry), _) if name.stamp().is_none_or(|stamp| stamp == entry.stamp) => entry.digest,
         (_, Name::File(file, tag))
@@ -82,7 +84,8 @@ pub(crate) fn find(written: &str, path: &str) -> Result<Arc<Image>, Problem> {
             return Err(Problem::new(path, format!("the image `{written}` cannot be used: {why}")));
         }
         (Some(_), _) => return Err(missing("has changed since it was unpacked")),
-        (None, _) => return Err(missing("is not unpacked")),
+        (None, _) if outdated::entries(&root).is_empty() => return Err(missing("is not unpacked")),
+        (None, _) => return Err(missing(&format!("is not unpacked; {}", outdated::REMARK))),
     };
     let (folder, mut known) =
         (folder_of(&cache, &digest), KNOWN.lock().unwrap_or_else(PoisonError::into_inner));
@@ -103,22 +106,13 @@ impl Image {
             folder.join(FILES).canonicalize().ok()?,
             store::read_attributes(&fs::read(folder.join(ATTRIBUTES)).ok()?)?,
         );
-        let details = match fs::read(folder.join(DETAILS)) {
-            Ok(json) => Some(Arc::new(details::read(&json)?)),
-            Err(_) => None,
-        };
         Some(Image {
-            details,
+            details: Some(Arc::new(details::read(&fs::read(folder.join(DETAILS)).ok()?)?)),
             digest,
             files: Arc::new(ImageFiles { root, attributes }),
             defaults: config.config.unwrap_or_default(),
         })
     }
-}
-
-/// Whether the folder of an image has all its parts.
-fn is_complete(folder: &Path) -> bool {
-    folder.join(FILES).is_dir() && folder.join(DETAILS).is_file()
 }
 
 fn folder_of(cache: &Path, digest: &str) -> PathBuf {

@@ -8,7 +8,7 @@ use std::path::{Path, PathBuf};
 
 use tempfile::TempDir;
 
-use super::{IMAGES, is_read_only, sorted};
+use super::{ALL_IMAGES, IMAGES, is_read_only, sorted};
 
 const PREFIX: &str = ".unpacking-";
 
@@ -82,7 +82,9 @@ pub(crate) fn remove_abandoned(cache: &Path) {
         !path.is_symlink()
             && path.file_name().is_some_and(|it| it.as_encoded_bytes().starts_with(PREFIX.as_bytes()))
     };
-    for path in [sorted(cache), sorted(&cache.join(IMAGES))].into_iter().flatten().filter(is_work) {
+    for path in
+        ["", ALL_IMAGES, IMAGES].into_iter().flat_map(|inside| sorted(&cache.join(inside))).filter(is_work)
+    {
         if let Ok(lock) = File::open(&path)
             && lock.try_lock().is_ok()
             && nix::unistd::access(&path.with_file_name(""), nix::unistd::AccessFlags::W_OK).is_ok()

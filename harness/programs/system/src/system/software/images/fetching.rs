@@ -12,11 +12,8 @@ use super::archive::{Archive, Manifest, no_image};
 use super::engines::{self, Engine};
 use super::names::{Entry, Name};
 use super::store::Store;
-use super::{NOTES, digits_of, folder_of, is_complete};
-use crate::system::software::cache::{self, IMAGES, Work, check_interruption, is_read_only};
-
-const INCOMPLETE: &str = "an earlier release has unpacked it without its FIFOs, devices, hard links and extended attributes; \
-    to add them, give `stormglass unpack` its archive or its name after `image:`";
+use super::{NOTES, digits_of, folder_of, outdated};
+use crate::system::software::cache::{self, IMAGES, Work, is_read_only};
 
 const UNCONFIRMED: &str = " (the archive does not confirm this digest)";
 
@@ -64,30 +61,25 @@ fn unpack(written: &str, build: Option<&Build>, pull: Pull, out: &mut dyn Write)
         Name::File(path, tag) => from_file(&name, (path, tag.as_deref()), &cache, &work),
         Name::Reference(reference) => by_reference((written, reference), (build, pull), (&cache, &work), out),
     };
-    let (digest, origin) = fetched
-        .map_err(|error| io::Error::other(format!("the image `{written}` cannot be unpacked: {error}")))?;
+    let (digest, origin) = fetched.map_err(|error| {
+        let mut message = format!("the image `{written}` cannot be unpacked: {error}");
+        if before.is_none() && matches!(name, Name::Reference(_)) && !outdated::entries(&root).is_empty() {
+            message += &format!(
+                "\n{}; if this one came from an archive, give that to `stormglass unpack`",
+                outdated::REMARK
+            );
+        }
+        io::Error::other(message)
+    })?;
     let done = if before.as_ref() == Some(&digest) { "cached  " } else { "unpacked" };
     writeln!(out, "{done}  {written}: {}{origin}", &digits_of(&digest).unwrap_or_default()[..12])?;
-    let notes = std::fs::read_to_string(folder_of(&cache, &digest).join(NOTES));
-    notes.as_deref().unwrap_or(INCOMPLETE).lines().try_for_each(|note| writeln!(out, "  note: {note}"))?;
+    let notes = std::fs::read_to_string(folder_of(&cache, &digest).join(NOTES)).unwrap_or_default();
+    notes.lines().try_for_each(|note| writeln!(out, "  note: {note}"))?;
     out.flush()
 }
 
 /// The digest of an image, and a remark on where it comes from.
 type Fetched = (String, String);
-
-/// Takes what the cache has, unless that is missing, or lacks details which `fetch` can add.
-fn cached_or(
-    digest: Option<String>,
-    cache: &Path,
-    fetch: impl FnOnce() -> io::Result<Fetched>,
-) -> io::Result<Fetched> {
-    match digest {
-        Some(digest) if is_complete(&folder_of(cache, &digest)) => Ok((digest, String::new())),
-        Some(digest) => fetch().or_else(|_| check_interruption().map(|()| (digest, String::new()))),
-        None => fetch(),
-    }
-}
 
 fn from_file(
     name: &Name,
@@ -96,8 +88,10 @@ fn from_file(
     work: &Work,
 ) -> io::Result<Fetched> {
     let stamp = name.stamp().unwrap_or_default();
-    let known = name.entry(cache).filter(|entry| entry.stamp == stamp).map(|entry| entry.digest);
-    let fetched = cached_or(known, cache, || {
+    if let Some(entry) = name.entry(cache).filter(|entry| entry.stamp == stamp) {
+        return Ok((entry.digest, String::new()));
+    }
+    let load = || {
         let archive = Archive::open(path, Some(work))?;
         let (manifests, store) = (meant(&archive, tag)?, Store::lock(cache, work)?);
         let (all, mut digests, mut loaded) = (names_in(&archive.manifests()?), Vec::new(), Vec::new());
@@ -125,8 +119,8 @@ fn from_file(
         let origin =
             if loaded.is_empty() { String::new() } else { format!(", now known as {}", loaded.join(", ")) };
         Ok((digests.remove(0), origin))
-    });
-    fetched.or_else(|error| match is_read_only(&error).then(|| unpacked_from(path, tag, cache)).flatten() {
+    };
+    load().or_else(|error| match is_read_only(&error).then(|| unpacked_from(path, tag, cache)).flatten() {
         Some(digest) => Ok((digest, String::new())),
         None => Err(error),
     })
@@ -214,12 +208,11 @@ fn by_reference(
         (None, _) => Engine::with(written),
     };
     match (own, cached) {
-        (Some((engine, id)), cached) => {
-            // Most engines know an image by the digest of its configuration.
-            let is_same = |entry: &Entry| entry.stamp == id || entry.digest == id;
-            let known = cached.filter(is_same).map(|entry| entry.digest);
-            cached_or(known, cache, || from_engine(&name, (engine, &id), cache, work))
+        // Most engines know an image by the digest of its configuration.
+        (Some((_, id)), Some(entry)) if entry.stamp == id || entry.digest == id => {
+            Ok((entry.digest, String::new()))
         }
+        (Some((engine, id)), _) => from_engine(&name, (engine, &id), cache, work),
         (None, Some(entry)) if pull != Pull::Always || build.is_some() => Ok((entry.digest, String::new())),
         (None, _) if pull == Pull::Never => Err(io::Error::other(format!(
             "neither the cache nor an engine has it, and `pull_policy: never` or `pull = false` forbids pulling it; \

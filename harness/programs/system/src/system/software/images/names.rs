@@ -128,10 +128,7 @@ fn read_entry(file: &Path, cache: &Path) -> Option<Entry> {
 /// The name in a file of the cache, and its digest. `None` if its image or its archive is gone.
 fn usable(file: &Path, cache: &Path) -> Option<(String, String)> {
     let digest = read_entry(file, cache)?.digest;
-    // An earlier release has not stored the whole name.
-    let Ok(whole) = fs::read_to_string(file.with_added_extension(WHOLE)) else {
-        return Some((file.file_name()?.to_str()?.rsplit_once('-')?.0.to_owned(), digest));
-    };
+    let whole = fs::read_to_string(file.with_added_extension(WHOLE)).ok()?;
     let is_gone =
         matches!(Name::parse(&whole), Ok(Name::File(path, _)) if path.try_exists().is_ok_and(|it| !it));
     (!is_gone).then_some((whole, digest))

@@ -13,7 +13,7 @@ use super::entry::{Attributes, Kind};
 use super::layer::{Layer, MOST_BYTES, too_large, usual_mode};
 use super::names::{self, Name};
 use super::tree::Tree;
-use super::{ATTRIBUTES, CONFIG, Config, DETAILS, FILES, NOTES, details, digits_of, folder_of, is_complete};
+use super::{ATTRIBUTES, CONFIG, Config, DETAILS, FILES, NOTES, details, digits_of, folder_of};
 use crate::system::software::cache::{Item, Work, check_interruption, sorted};
 
 const LAYERS: &str = "layers";
@@ -45,7 +45,7 @@ impl<'a> Store<'a> {
         let (config, digest) = archive.configuration(manifest)?;
         let layers = layers_of(&config, manifest)?;
         let folder = folder_of(self.folder, &digest);
-        if is_complete(&folder) {
+        if folder.join(FILES).is_dir() {
             return Ok(digest);
         }
         let work = self.work.folder()?;
@@ -86,19 +86,13 @@ impl<'a> Store<'a> {
         fs::create_dir(new)?;
         fs::write(new.join(NOTES), notes.map(|note| note + "\n").collect::<String>())?;
         fs::write(new.join(DETAILS), serde_json::to_vec(&records)?)?;
-        // An earlier release has written the rest, which a running command may be using.
-        if folder.join(FILES).is_dir() {
-            return [NOTES, DETAILS]
-                .iter()
-                .try_for_each(|name| fs::rename(new.join(name), folder.join(name)));
-        }
         write_files(tree, &new.join(FILES), &mut BufWriter::new(File::create(new.join(ATTRIBUTES))?))?;
         fs::write(new.join(CONFIG), config)?;
         if folder.exists() {
             self.work.discard(folder)?;
         }
         // Without locks, another process may have unpacked the same image meanwhile.
-        fs::rename(new, folder).or_else(|error| if is_complete(folder) { Ok(()) } else { Err(error) })
+        fs::rename(new, folder).or_else(|error| if folder.join(FILES).is_dir() { Ok(()) } else { Err(error) })
     }
 
     /// Removes the layers that no image has, and the names that lead nowhere.
