@@ -5,9 +5,10 @@
 use std::collections::BTreeSet;
 use std::ops::Range;
 
-use crate::rules::{ALERT_SERIES, Group, Rule, Rules, text};
+use crate::rules::{ALERT_SERIES, Group, Rule, Rules};
 use crate::selector::{GROUPING, KEYWORDS, Selector, selectors, tokens, unquoted};
 use crate::series::Labels;
+use crate::yaml::text;
 
 /// The operators that keep only the labels in their `by`, or those that are not in their `without`.
 const AGGREGATIONS: [&str; 10] =

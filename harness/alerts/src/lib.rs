@@ -87,6 +87,7 @@
 //! `fleet` and engines other than the kernel do not check alerts, and report that in the same way. A failure of alerts is not minimized.
 
 mod selector;
+mod yaml;
 mod rules;
 mod schedule;
 mod coverage;

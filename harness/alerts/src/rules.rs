@@ -3,9 +3,9 @@
 use serde_json::{Map, Value};
 use stormglass_core::numbered::sort_by;
 use stormglass_core::time::Duration;
-use yaml_rust2::{Yaml, YamlLoader};
 
 use crate::selector::{Selector, selectors};
+use crate::yaml::{self, text};
 
 /// The annotation that declares an alert to fire at any time.
 const ALWAYS_FIRING: &str = "stormglass_always_firing";
@@ -48,11 +48,7 @@ impl Rules {
     /// # Errors
     /// If it is not YAML or has another structure. Mistakes within a rule are left to `promtool`.
     pub(crate) fn read(text: &str) -> Result<Rules, String> {
-        let documents = YamlLoader::load_from_str(text.trim_start_matches('\u{feff}')).map_err(|error| {
-            let (line, column) = (error.marker().line(), error.marker().col() + 1);
-            format!("invalid YAML in line {line}, column {column}: {}", error.info())
-        })?;
-        let documents: Vec<Value> = documents.iter().map(json).collect();
+        let documents = yaml::documents(text)?;
         let is_plain = documents.len() <= 1 && documents.iter().all(|document| document["kind"].is_null());
         let mut lists = Vec::new();
         for document in &documents {
@@ -213,38 +209,6 @@ pub(crate) fn duration(value: &Value) -> Option<Duration> {
         rest = &after[unit.len()..];
     }
     (millis <= 100 * 365 * DAY).then(|| Duration::from_millis(millis))
-}
-
-pub(crate) fn text(value: &Value) -> Option<String> {
-    match value {
-        Value::String(text) => Some(text.clone()),
-        Value::Number(_) | Value::Bool(_) => Some(value.to_string()),
-        _ => None,
-    }
-}
-
-/// The same value as JSON, which is valid YAML too. The key `<<` merges other maps into its own.
-fn json(yaml: &Yaml) -> Value {
-    match yaml {
-        Yaml::String(text) | Yaml::Real(text) => text.as_str().into(),
-        Yaml::Integer(number) => (*number).into(),
-        Yaml::Boolean(truth) => (*truth).into(),
-        Yaml::Array(items) => items.iter().map(json).collect(),
-        Yaml::Hash(entries) => {
-            let entries =
-                entries.iter().map(|(key, value)| (text(&json(key)).unwrap_or_default(), json(value)));
-            let mut map: Map<String, Value> = entries.collect();
-            let merged = match map.remove("<<") {
-                Some(Value::Array(maps)) => maps,
-                one => Vec::from_iter(one),
-            };
-            for (key, value) in merged.iter().filter_map(Value::as_object).flatten() {
-                map.entry(key).or_insert_with(|| value.clone());
-            }
-            map.into()
-        }
-        Yaml::Alias(_) | Yaml::Null | Yaml::BadValue => Value::Null,
-    }
 }
 
 #[cfg(test)]
