@@ -193,10 +193,11 @@ fn plain(line: &str) -> Cow<'_, str> {
         let message = message.lines().next().unwrap_or_default();
         return format!("{} {logger}: {message}", time.unwrap_or_default()).into();
     }
-    let Some((first, rest)) = line.split_once("\u{1b}[") else { return line.into() };
-    let texts =
-        rest.split("\u{1b}[").map(|part| part.split_once(char::is_alphabetic).map_or("", |(_, text)| text));
-    [first].into_iter().chain(texts).collect::<String>().into()
+    if !line.contains('\u{1b}') {
+        return line.into();
+    }
+    // The library would also remove the tabs between the columns.
+    Vec::from_iter(line.split('\t').map(strip_ansi_escapes::strip_str)).join("\t").into()
 }
 
 /// The message of a line of one of the loggers that write events.

@@ -9,14 +9,18 @@ const EXCERPT: usize = 160;
 /// The text of a line without colours and other control characters, which would act on the user's terminal.
 pub(crate) fn printable(bytes: &[u8]) -> String {
     let text = String::from_utf8_lossy(bytes);
-    let (mut line, mut letters) = (String::new(), text.trim_end_matches(['\n', '\r']).chars().peekable());
-    while let Some(letter) = letters.next() {
-        if letter == '\x1b' && letters.next_if_eq(&'[').is_some() {
-            letters.find(|last| ('@'..='~').contains(last));
-        } else if letter.is_control() && letter != '\t' {
-            line.extend(letter.escape_default());
-        } else {
-            line.push(letter);
+    // The library would remove all control characters, so it gets only the parts between them.
+    let is_kept = |letter: char| letter.is_control() && letter != '\x1b';
+    let mut line = String::new();
+    for part in text.trim_end_matches(['\n', '\r']).split_inclusive(is_kept) {
+        let (words, control) = part.split_at(part.trim_end_matches(is_kept).len());
+        match words.contains('\x1b') {
+            true => line += &strip_ansi_escapes::strip_str(words),
+            false => line += words,
+        }
+        match control {
+            "\t" => line += control,
+            _ => line.extend(control.escape_default()),
         }
     }
     line
@@ -62,5 +66,6 @@ mod tests {
     #[test]
     fn lines_have_no_control_characters() {
         assert_eq!(printable(b"\x1b[1;32mINFO\x1b[0m\tup\x07 \xff\r\n"), "INFO\tup\\u{7} \u{fffd}");
+        assert_eq!(printable(b"\x1b[31mred\x1b(B\x1b[m\r\x1b[2Knext\x1b"), "red\\rnext");
     }
 }
