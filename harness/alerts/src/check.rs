@@ -50,7 +50,9 @@ impl AlertCheck {
     /// # Errors
     /// If its table `[alerts]` is invalid, or the rules cannot be read.
     pub fn of(scenario: &Scenario, folder: &Path) -> Result<Option<AlertCheck>, Problem> {
-        AlertCheck::reading(scenario, folder, |file| std::fs::read_to_string(file))
+        AlertCheck::reading(scenario, folder, |file| {
+            stormglass_files::text::decode(std::fs::read(file)?).map_err(std::io::Error::other)
+        })
     }
 
     /// As [`AlertCheck::of`], with a function that returns the text of the file of rules.

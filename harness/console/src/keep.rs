@@ -203,8 +203,8 @@ impl Keeping<'_> {
             None => format!("{}-{seed}", files::stem(scenario)),
         };
         let file = self.folder.join(format!("{name}.toml"));
-        match std::fs::read_to_string(&file) {
-            Ok(old) if !old.starts_with(title) => Err(UsageError::new(format!(
+        match Source::open(&file) {
+            Ok(old) if !old.text.starts_with(title) => Err(UsageError::new(format!(
                 "`{}` contains another failure; choose another name with --name, or delete the file",
                 file.display()
             ))),

@@ -40,6 +40,7 @@
 //!
 //! Only [`Source::open`](source::Source::open), [`memory`] and references to variables access files. This crate does no work per seed, so it is compiled without optimisation.
 
+pub mod text;
 pub mod source;
 pub mod diagnostic;
 #[cfg(feature = "scenarios")]

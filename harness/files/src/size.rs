@@ -4,7 +4,7 @@ use std::fs::File;
 use std::io::{self, Read};
 use std::path::Path;
 
-use crate::memory;
+use crate::{memory, text};
 
 /// The maximum size of a scenario in bytes. A saved plan lists every operation, so only memory limits it.
 const SCENARIO_MAX: u64 = 16 << 20;
@@ -38,8 +38,9 @@ pub(crate) fn read(path: &Path) -> Result<Vec<u8>, String> {
 
 /// Whether the text has the key `format` before its first table.
 fn is_plan(bytes: &[u8]) -> bool {
+    // These bytes can end inside a character.
+    let bytes = text::to_utf8(bytes.to_vec()).unwrap_or_else(|invalid| invalid.text.into_bytes());
     let lines = bytes.split(|&byte| byte == b'\n').map(<[u8]>::trim_ascii_start);
-    let lines = lines.map(|line| line.strip_prefix("\u{feff}".as_bytes()).unwrap_or(line));
     lines.take_while(|line| !line.starts_with(b"[")).any(|line| line.starts_with(b"format"))
 }
 

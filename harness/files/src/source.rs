@@ -8,6 +8,7 @@ use toml::de::{DeTable, DeValue};
 
 use crate::diagnostic::{Diagnostic, Diagnostics};
 use crate::program_tables;
+use crate::text::{self, InvalidText};
 use stormglass_plan::problem::{Part, Problem};
 
 /// The text of a file, and its name for error messages.
@@ -28,7 +29,7 @@ impl Source {
     /// Reads the file at `path`.
     ///
     /// # Errors
-    /// If the file cannot be read, is too large or is not UTF-8.
+    /// If the file cannot be read, is too large or is not text.
     pub fn open(path: &Path) -> Result<Source, Diagnostics> {
         let file = path.display().to_string();
         match crate::size::read(path) {
@@ -37,23 +38,25 @@ impl Source {
         }
     }
 
-    /// The text in the bytes of a file, without a byte order mark, and with LF for CRLF. So a text in it means the same in every checkout.
+    /// The text in the bytes of a file, as [`text::decode`] returns it.
     ///
     /// # Errors
-    /// If the bytes are not UTF-8. The error shows the first invalid byte.
+    /// If the bytes are not valid in their encoding. The error shows the first invalid byte.
     pub fn from_bytes(file: impl Into<String>, bytes: Vec<u8>) -> Result<Source, Diagnostics> {
-        match String::from_utf8(bytes) {
-            Ok(text) => Ok(Source::new(file, text.trim_start_matches('\u{feff}').replace("\r\n", "\n"))),
-            Err(error) => {
-                let offset = error.utf8_error().valid_up_to();
-                let byte = error.as_bytes()[offset];
-                // The lossy text equals the file up to the first invalid byte, so the place is correct.
-                let source = Source::new(file, String::from_utf8_lossy(error.as_bytes()));
-                let problem = Problem::new("", format!("the file is not UTF-8: byte {offset} is invalid"))
-                    .found(format!("the byte 0x{byte:02x}"))
-                    .expected("text in UTF-8")
-                    .help("save the file as UTF-8; an editor may have saved it as Latin-1 or UTF-16");
-                Err(source.at(offset..offset, &problem).into())
+        match text::decode(bytes) {
+            Ok(text) => Ok(Source::new(file, text)),
+            Err(InvalidText { text, place, offset, found, encoding }) => {
+                let problem =
+                    Problem::new("", format!("the file is not {encoding}: byte {offset} is invalid"))
+                        .found(found)
+                        .expected(format!("text in {encoding}"))
+                        .help(match encoding {
+                            "UTF-8" => {
+                                "save the file as UTF-8; an editor may have saved it as Latin-1 or UTF-16"
+                            }
+                            _ => "restore the file, which is damaged or cut short",
+                        });
+                Err(Source::new(file, text).at(place..place, &problem).into())
             }
         }
     }

@@ -135,8 +135,7 @@ impl<R: BufRead> Reader<R> {
                 while self.peek()?.is_some_and(|next| next != '\n') {
                     self.bump();
                 }
-            } else if next.is_whitespace() || next == ',' || (next == '\u{feff}' && self.position.column == 1)
-            {
+            } else if next.is_whitespace() || next == ',' {
                 self.bump();
             } else {
                 break;

@@ -1,4 +1,4 @@
-//! Turns the bytes of an input into UTF-8, and detects its format. The result does not depend on how the bytes arrive.
+//! Decompresses an input, and detects its format. The result does not depend on how the bytes arrive.
 
 use std::io::{self, BufRead, BufReader, Cursor, ErrorKind, Read};
 
@@ -22,20 +22,11 @@ const BINARY: [(&[u8], &str, &str); 6] = [
 
 type Input<'a> = Box<dyn BufRead + 'a>;
 
-/// The text of an input, and the format that its beginning has.
+/// The bytes of the text of an input, and the format that its beginning has.
 pub(crate) fn open<'a>(input: impl BufRead + 'a) -> Result<(Input<'a>, Format), ReadError> {
     let (mut first, mut rest) = beginning(Box::new(input))?;
     if first.starts_with(b"\x1f\x8b") {
         let text = Gzip(MultiGzDecoder::new(Cursor::new(first).chain(rest)));
-        (first, rest) = beginning(Box::new(BufReader::new(text)))?;
-    }
-    let unit = match first[..] {
-        [0xff, 0xfe, ..] => Some(u16::from_le_bytes as fn([u8; 2]) -> u16),
-        [0xfe, 0xff, ..] => Some(u16::from_be_bytes as fn([u8; 2]) -> u16),
-        _ => None,
-    };
-    if let Some(unit) = unit {
-        let text = Utf16 { input: Box::new(Cursor::new(first).chain(rest)), unit };
         (first, rest) = beginning(Box::new(BufReader::new(text)))?;
     }
     if let Some((_, what, help)) = BINARY.iter().find(|(magic, ..)| first.starts_with(magic)) {
@@ -57,8 +48,8 @@ fn beginning(mut input: Input<'_>) -> Result<(Vec<u8>, Input<'_>), ReadError> {
 
 /// The format of a text that begins with these bytes.
 pub(crate) fn guess(first: &[u8]) -> Format {
-    let text = String::from_utf8_lossy(first);
-    let text = text.trim_start_matches('\u{feff}').trim_start();
+    let (text, ..) = encoding_rs::UTF_8.decode(first);
+    let text = text.trim_start();
     let mut marks = text.chars().filter(|mark| !mark.is_whitespace());
     let is_json_log = || text.lines().next().is_some_and(|line| line.contains("\"logger_name\":"));
     match [(); 3].map(|()| marks.next().unwrap_or_default()) {
@@ -84,38 +75,5 @@ impl<R: BufRead> Read for Gzip<R> {
             }
             _ => error,
         })
-    }
-}
-
-/// Text in UTF-16, as PowerShell writes it, converted to UTF-8.
-struct Utf16<'a> {
-    input: Input<'a>,
-    unit: fn([u8; 2]) -> u16,
-}
-
-impl Utf16<'_> {
-    fn next_unit(&mut self) -> io::Result<Option<u16>> {
-        if self.input.fill_buf()?.is_empty() {
-            return Ok(None);
-        }
-        let mut bytes = [0; 2];
-        self.input.read_exact(&mut bytes)?;
-        Ok(Some((self.unit)(bytes)))
-    }
-}
-
-impl Read for Utf16<'_> {
-    /// The caller is a `BufReader`, which never offers less room than its buffer has.
-    fn read(&mut self, bytes: &mut [u8]) -> io::Result<usize> {
-        let mut written = 0;
-        while bytes.len() - written >= 4
-            && let Some(first) = self.next_unit()?
-        {
-            let second = if (0xd800..0xdc00).contains(&first) { self.next_unit()? } else { None };
-            let character = char::decode_utf16([first].into_iter().chain(second)).next().and_then(Result::ok);
-            let character = character.ok_or_else(|| io::Error::other("its UTF-16 text is damaged"))?;
-            written += character.encode_utf8(&mut bytes[written..]).len();
-        }
-        Ok(written)
     }
 }

@@ -52,7 +52,7 @@ impl<R: BufRead> Reader<R> {
             match next {
                 '[' if self.outer.is_none() => self.outer = Some(self.position),
                 ']' if self.outer.is_some() => self.outer = None,
-                ',' | '\u{feff}' => {}
+                ',' => {}
                 space if space.is_whitespace() => {}
                 _ => return self.value().map(Some),
             }

@@ -182,9 +182,8 @@ fn parts(message: &str, position: Position) -> Result<Parts, ReadError> {
     Ok(Parts { process, kind, f, value, error, ..Parts::default() })
 }
 
-/// The line without a byte order mark and colours. A line in JSON, as `--logging-json` writes it, gets the usual layout.
+/// The line without colours. A line in JSON, as `--logging-json` writes it, gets the usual layout.
 fn plain(line: &str) -> Cow<'_, str> {
-    let line = line.trim_start_matches('\u{feff}');
     if line.starts_with("{\"")
         && let Ok(object) = serde_json::from_str::<serde_json::Value>(line)
         && let [time, Some(logger), Some(message)] =

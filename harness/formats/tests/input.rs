@@ -37,6 +37,46 @@ fn encodings_and_portions_make_no_difference() {
 }
 
 #[test]
+fn joined_files_may_each_have_a_byte_order_mark() {
+    for line in [
+        "{\"type\": \"invoke\", \"f\": \"read\", \"process\": N}",
+        "{:type :invoke :f :read :process N}",
+        "N\t:invoke\t:read\tnil",
+    ] {
+        let joined = ["0", "1"].map(|process| format!("\u{feff}{}\n", line.replace('N', process))).concat();
+        let loaded = Format::Auto.read(joined.as_bytes(), Kv::default()).expect(line);
+        assert_eq!(
+            loaded.history.operations().iter().filter(|it| it.to_string().contains("read")).count(),
+            2
+        );
+    }
+}
+
+#[test]
+fn bytes_that_are_no_text_are_shown_at_their_place() {
+    let error =
+        |parts: &[&[u8]]| Format::Auto.read(&parts.concat()[..], Kv::default()).unwrap_err().to_string();
+    let wide = Vec::from_iter("\u{feff}\n{:é \"".encode_utf16().flat_map(u16::to_le_bytes));
+    for end in [&b"\x00\xd8a\0"[..], b"\x00\xdc", b"\x00\xd8", b"a"] {
+        assert_eq!(
+            error(&[&wide, end]),
+            "line 2, column 6: found half of a character; expected text in UTF-16"
+        );
+    }
+    assert_eq!(
+        error(&[b"\xef\xbb\xbf{:a \"\xe9\"}"]),
+        "line 1, column 6: found the byte 0xe9; expected text in UTF-8"
+    );
+    assert_eq!(error(&[b"\xef\xbb"]), "line 1, column 1: found the byte 0xef; expected text in UTF-8");
+    // The character begins at the end of a portion.
+    let line = vec![b' '; (1 << 16) - 1];
+    assert_eq!(
+        error(&[&line, b"\xe9x"]),
+        "line 1, column 65536: found the byte 0xe9; expected text in UTF-8"
+    );
+}
+
+#[test]
 fn other_compression_is_named() {
     let error = Format::Auto.read(&b"\x28\xb5\x2f\xfd\x04"[..], Kv::default()).unwrap_err();
     assert!(error.to_string().contains("compressed with zstd"), "{error}");

@@ -78,5 +78,6 @@ pub(super) fn read_text(path: &Path) -> Result<Source, String> {
         ));
     }
     let bytes = std::fs::read(path).map_err(|error| error.to_string())?;
-    Source::from_bytes(path.display().to_string(), bytes).map_err(|_| "it is not text in UTF-8".to_owned())
+    let text = stormglass_files::text::decode(bytes).map_err(|error| error.to_string())?;
+    Ok(Source::new(path.display().to_string(), text))
 }

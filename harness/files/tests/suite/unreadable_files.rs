@@ -66,6 +66,31 @@ fn the_first_byte_that_is_not_utf8_is_shown() {
 }
 
 #[test]
+fn a_file_in_utf16_has_the_same_text() {
+    let text = format!("{VALID}# é🌩 \u{fffd}\n");
+    let windows = format!("\u{feff}{}", text.replace('\n', "\r\n"));
+    for unit in [u16::to_le_bytes, u16::to_be_bytes] {
+        let bytes = windows.encode_utf16().flat_map(unit).collect();
+        assert_eq!(Source::from_bytes("storm.toml", bytes).unwrap().text, text);
+    }
+}
+
+#[test]
+fn invalid_bytes_after_a_byte_order_mark_are_shown_at_their_place() {
+    let wide = Vec::from_iter("\u{feff}a = 1\r\nb = 'é".encode_utf16().flat_map(u16::to_le_bytes));
+    for (bytes, message) in [
+        ([&wide[..], b"\x00\xd8'\0"].concat(), "not UTF-16: byte 28 is invalid"),
+        ([&wide[..], b"'"].concat(), "not UTF-16: byte 28 is invalid"),
+        (b"\xef\xbb\xbfa = 1\r\nb = 'e\xe9'".to_vec(), "not UTF-8: byte 16 is invalid"),
+    ] {
+        let error = Source::from_bytes("storm.toml", bytes.clone()).unwrap_err().to_string();
+        assert!(error.contains(message) && error.contains("storm.toml:2:7"), "{error}");
+        let short = stormglass_files::text::decode(bytes).unwrap_err().to_string();
+        assert!(short.contains("line 2, column 7"), "{short}");
+    }
+}
+
+#[test]
 fn a_missing_file_is_named() {
     let errors = Source::open(std::path::Path::new("no/such/file.toml")).unwrap_err();
     assert_snapshot!(errors.to_string(), @r#"

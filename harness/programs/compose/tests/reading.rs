@@ -95,6 +95,9 @@ fn files_are_read_as_editors_save_them() {
     saved.0["a"]["env"]["B"] = "x\ty\r\n1".into();
     assert_eq!(read(&[("compose.yaml", windows(yaml).as_bytes()), (".env", &wide(env))]).unwrap(), saved);
     assert_eq!(read(&[("compose.yaml", &wide(yaml)), (".env", windows(env).as_bytes())]).unwrap(), saved);
+    let damaged = [&wide("A=1\nB=")[..], b"\x00\xd8"].concat();
+    let error = read(&[("compose.yaml", yaml.as_bytes()), (".env", &damaged)]).unwrap_err();
+    assert!(error.contains("it is not UTF-16: line 2, column 3"), "{error}");
 }
 
 #[test]

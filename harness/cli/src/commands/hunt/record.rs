@@ -89,8 +89,12 @@ impl Record {
             return Err(refused("belongs to a hunt that is running"));
         }
         let record = match std::fs::read(&file) {
-            Ok(text) => Record::read(text.strip_prefix("\u{feff}".as_bytes()).unwrap_or(&text))
-                .map_err(|error| refused(&format!("is no record of a hunt: {error}")))?,
+            Ok(bytes) => {
+                let text = stormglass_files::text::decode(bytes)
+                    .map_err(|error| refused(&format!("cannot be read: {error}")))?;
+                Record::read(&text)
+                    .map_err(|error| refused(&format!("is no record of a hunt: {error}")))?
+            }
             Err(error) if error.kind() == ErrorKind::NotFound => Record {
                 format: FORMAT,
                 scenario: checksum(scenario),
@@ -115,10 +119,10 @@ impl Record {
         }
     }
 
-    fn read(text: &[u8]) -> serde_json::Result<Record> {
-        let mut record: Record = serde_json::from_slice(text)?;
+    fn read(text: &str) -> serde_json::Result<Record> {
+        let mut record: Record = serde_json::from_str(text)?;
         if record.format == 1 {
-            record.summary.migrate(&serde_json::from_slice::<serde_json::Value>(text)?["summary"]);
+            record.summary.migrate(&serde_json::from_str::<serde_json::Value>(text)?["summary"]);
             record.format = FORMAT;
         }
         Ok(record)

@@ -15,7 +15,7 @@ const LARGEST_FILE: u64 = 4 << 20;
 /// Projects name this device in the place of a file that they do not want.
 pub const NULL_DEVICE: &str = "/dev/null";
 
-/// The content of a text file of a Compose project. Editors on Windows can save one as UTF-16.
+/// The content of a text file of a Compose project, without a byte order mark. UTF-16 is converted to UTF-8.
 ///
 /// # Errors
 /// Why it cannot be read.
@@ -36,14 +36,7 @@ pub fn bytes_up_to(path: &Path, largest: u64) -> Result<Vec<u8>, String> {
         return Err(format!("it is no regular file of at most {} MiB", largest >> 20));
     }
     let bytes = std::fs::read(path).map_err(|it| it.to_string())?;
-    let units = |unit: fn([u8; 2]) -> u16| {
-        String::from_utf16_lossy(&Vec::from_iter(bytes.as_chunks().0.iter().copied().map(unit))).into_bytes()
-    };
-    let bytes = match bytes[..] {
-        [0xff, 0xfe, ..] => units(u16::from_le_bytes),
-        [0xfe, 0xff, ..] => units(u16::from_be_bytes),
-        _ => bytes,
-    };
+    let bytes = crate::text::to_utf8(bytes).map_err(|it| it.to_string())?;
     if bytes.contains(&b'\n') {
         return Ok(bytes);
     }
@@ -51,11 +44,11 @@ pub fn bytes_up_to(path: &Path, largest: u64) -> Result<Vec<u8>, String> {
     Ok(bytes.into_iter().map(|byte| if byte == b'\r' { b'\n' } else { byte }).collect())
 }
 
-/// The text of a file with variables. Compose sends Docker U+FFFD for each byte that is not UTF-8, and keeps CRLF inside of quotes.
+/// The text of a file with variables, from [`bytes_of`]. Compose sends Docker U+FFFD for each byte that is not UTF-8, and keeps CRLF inside of quotes.
 #[must_use]
 pub fn decoded(name: &str, bytes: &[u8]) -> Source {
     let mut text = String::new();
-    for chunk in bytes.strip_prefix("\u{feff}".as_bytes()).unwrap_or(bytes).utf8_chunks() {
+    for chunk in bytes.utf8_chunks() {
         text.push_str(chunk.valid());
         text.extend(chunk.invalid().iter().map(|_| char::REPLACEMENT_CHARACTER));
     }
