@@ -132,7 +132,7 @@ impl<R: BufRead> Reader<R> {
     fn skip_space(&mut self) -> Result<(), ReadError> {
         while let Some(next) = self.peek()? {
             if next == ';' {
-                while self.peek()?.is_some_and(|next| next != '\n') {
+                while self.peek()?.is_some_and(|next| !matches!(next, '\n' | '\r')) {
                     self.bump();
                 }
             } else if next.is_whitespace() || next == ',' {

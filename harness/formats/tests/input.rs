@@ -53,6 +53,13 @@ fn joined_files_may_each_have_a_byte_order_mark() {
 }
 
 #[test]
+fn a_carriage_return_ends_a_comment() {
+    let text = "{:type :invoke :f :write :value 1}\r; its answer\r{:type :ok}\r";
+    let loaded = Format::Auto.read(text.as_bytes(), Kv::default()).unwrap();
+    assert_eq!(loaded.names.translate(&loaded.history.operations()[0].to_string()), "c0 ok write 0 ← 1");
+}
+
+#[test]
 fn bytes_that_are_no_text_are_shown_at_their_place() {
     let error =
         |parts: &[&[u8]]| Format::Auto.read(&parts.concat()[..], Kv::default()).unwrap_err().to_string();
