@@ -58,8 +58,6 @@ struct Waiting {
     spawned: Vec<Code>,
     /// Each unfinished task has a clone of this. It is `None` until the first task is spawned.
     tasks: Option<Rc<()>>,
-    /// Whether the plan is older than wakers, and the function has spawned nothing.
-    polls_once: bool,
 }
 
 impl Waiting {
@@ -130,7 +128,7 @@ impl<S: System> AsyncContext<S> {
         let waiting = &mut self.mailbox().waiting;
         let (handle, code) = JoinHandle::new(task, waiting.tasks.get_or_insert_default().clone());
         waiting.spawned.push(code);
-        waiting.polls_once = false;
+
         handle
     }
 
@@ -298,7 +296,7 @@ impl<S: System> AsyncContext<S> {
     #[inline]
     pub(crate) fn begin(&self, cx: &mut Context<'_, S>) {
         let mailbox = &mut *self.mailbox.borrow_mut();
-        mailbox.waiting.polls_once = cx.behaviours().polls_once && mailbox.waiting.tasks.is_none();
+
         mailbox.waiting.for_input.wake();
         (mailbox.sleeps.yields, mailbox.sleeps.overdue) = (0, 0);
         mailbox.step.begin(cx);
@@ -317,15 +315,11 @@ impl<S: System> AsyncContext<S> {
         self.mailbox().waiting.tasks.as_ref().is_some_and(|tasks| Rc::strong_count(tasks) > 1)
     }
 
-    pub(crate) fn polls_once(&self) -> bool {
-        self.mailbox().waiting.polls_once
-    }
-
     /// Whether tasks get further turns in this step.
     #[inline]
     pub(crate) fn has_turns(&self, has_woken: bool) -> bool {
         let waiting = &self.mailbox().waiting;
-        has_woken && !waiting.polls_once || !waiting.spawned.is_empty()
+        has_woken || !waiting.spawned.is_empty()
     }
 
     pub(crate) fn take_spawned(&self) -> Vec<Code> {

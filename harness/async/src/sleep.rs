@@ -114,7 +114,7 @@ impl<S: System> Future for Sleep<S> {
                 sleeps.overdue += 1;
                 sleeps.overdue <= OVERDUE
             };
-            if *has_yielded || context.polls_once() || !*is_span && context.sleeps(is_overdue) {
+            if *has_yielded || !*is_span && context.sleeps(is_overdue) {
                 return Poll::Ready(());
             }
             *has_yielded = context.sleeps(|sleeps| {

@@ -11,13 +11,10 @@ use stormglass_core::verdict::Verdict;
 use stormglass_explore::Report;
 use stormglass_plan::scenario::Expect;
 use stormglass_story::coverage::Checked;
-use stormglass_story::failure::Failure;
 use stormglass_story::result::Tally;
 
-use crate::Console;
 use crate::exit::UsageError;
 use crate::plan_file::is_toml;
-use opening::no_scenario;
 
 /// The files of all kept plans in a folder and its subfolders, sorted by path. The folder may be missing.
 ///
@@ -47,19 +44,6 @@ fn plans_under(folder: &Path, files: &mut Vec<PathBuf>) -> std::io::Result<()> {
         }
     }
     Ok(())
-}
-
-/// Runs the kept plan in this file. A plan with a planted bug must violate the expected check, and pass without the bug. A plan
-/// without a planted bug must pass. Returns whether it was fully checked, and otherwise prints warnings.
-///
-/// # Errors
-/// The page of the run that has another result, as `page` writes it, or the mistake in the file.
-pub fn judge_with_page(
-    console: Console<'_>,
-    file: &Path,
-    page: fn(&Failure<'_>) -> String,
-) -> Result<bool, String> {
-    judging::judge(console, file, page, &no_scenario)?.in_test(file)
 }
 
 /// A warning for each check that excused all cases of a kept plan, which happens if the recovery time now outlasts the plan. A plan runs

@@ -12,15 +12,22 @@ use stormglass_story::availability::availability_page;
 use stormglass_story::failure::{Failure, failure_page};
 use stormglass_story::figures::{all_figures, figures_table};
 
+use crate::Console;
 use crate::exit::{ExitStatus, UsageError};
 use crate::invocation::{extended, failures_folder};
+use crate::kept::judging::beyond_exact_run;
+use crate::kept::opening::FindScenario;
 use crate::kept::{missing_violation, unchecked};
 use crate::minimizing::{MinimizedRun, Minimizer, shrink_options};
 use crate::output::{print, warn_about};
 use crate::single_run::{SingleRun, minimized_case};
 
 /// A run to show.
-pub struct Shown {
+pub struct Shown<'s> {
+    /// The program that shows it.
+    pub console: Console<'s>,
+    /// Finds the scenario of a saved plan.
+    pub find: FindScenario<'s>,
     /// The minimized run, if there is one.
     pub run: SingleRun,
     /// The report of the original run, and the result of minimizing it.
@@ -64,7 +71,7 @@ pub fn minimize(
     Ok(Some((original, result)))
 }
 
-impl Shown {
+impl Shown<'_> {
     /// Prints every event with [`Tracing::On`], and otherwise the log lines.
     ///
     /// # Errors
@@ -131,8 +138,9 @@ impl Shown {
             print(out, &format!("          {text}{}", if report.verdict.is_ok() { &caveat } else { "" }))?;
         }
         self.warn(&report);
-        self.unmet_expectation(&report).map_or(Ok(()), |warning| print(out, &format!("\n{warning}")))?;
-        Ok(self.exit_status(&report))
+        let (conclusion, status) = self.conclusion(&report)?;
+        conclusion.map_or(Ok(()), |text| print(out, &format!("\n{text}")))?;
+        Ok(status)
     }
 
     /// Prints the remarks of the case, and what a saved plan that passes has left unchecked.
@@ -151,21 +159,30 @@ impl Shown {
         self.minimized.as_ref().map_or(failure, |(report, it)| it.added_to(Failure { report, ..failure }))
     }
 
-    /// A plan that has lost its violation is undecided: the code of a violation would tell a script that it still shows it.
-    #[must_use]
-    pub fn exit_status(&self, report: &Report) -> ExitStatus {
-        match report.verdict {
-            Verdict::Ok if self.unmet_expectation(report).is_none() => ExitStatus::Ok,
+    /// What remains to be said after a run with this report, and the exit status. A plan that has lost its violation is undecided: the code of a
+    /// violation would tell a script that it still shows it.
+    ///
+    /// # Errors
+    /// If a plan of an older model needs further runs, and its file has a mistake.
+    pub fn conclusion(&self, report: &Report) -> Result<(Option<String>, ExitStatus), UsageError> {
+        let run = &self.run;
+        // A scenario does not expect its violation of every seed.
+        let unmet = missing_violation(&run.scenario.expect, report)
+            .filter(|_| run.file.is_some())
+            .map(|missing| format!("NOT AS EXPECTED  {missing}"));
+        let status = match report.verdict {
+            Verdict::Ok if unmet.is_none() => ExitStatus::Ok,
             Verdict::Ok | Verdict::Unknown(_) => ExitStatus::Undecided,
             Verdict::Violated(_) => ExitStatus::Violated,
-        }
-    }
-
-    /// The warning for a saved plan whose run lacks the expected violation. A scenario does not expect it of every seed.
-    #[must_use]
-    pub fn unmet_expectation(&self, report: &Report) -> Option<String> {
-        let missing =
-            missing_violation(&self.run.scenario.expect, report).filter(|_| self.run.file.is_some())?;
-        Some(format!("NOT AS EXPECTED  {missing}"))
+        };
+        let Some(file) = run.file.as_ref().filter(|_| run.is_older && report.verdict.is_ok()) else {
+            return Ok((unmet, status));
+        };
+        Ok(match (beyond_exact_run(self.console, file, self.find).map_err(UsageError::new)?, unmet) {
+            ((text, ExitStatus::Ok | ExitStatus::Undecided), Some(unmet)) => {
+                (Some(format!("{text}\n\n{unmet}")), status)
+            }
+            ((text, status), _) => (Some(text), status),
+        })
     }
 }

@@ -32,6 +32,8 @@ pub struct SingleRun {
     variant: String,
     /// The digest that a kept failure has recorded.
     pub(crate) recorded: Option<String>,
+    /// Whether it is a saved plan of an older model.
+    pub(crate) is_older: bool,
 }
 
 impl SingleRun {
@@ -46,7 +48,7 @@ impl SingleRun {
     ) -> SingleRun {
         let variant = if called == quoted(&scenario.name) { String::new() } else { called.to_owned() };
         let replay = caller.line(&format!("replay {called} --seed {seed}"));
-        SingleRun { scenario, case, seed, replay, file: None, variant, recorded: None }
+        SingleRun { scenario, case, seed, replay, file: None, variant, recorded: None, is_older: false }
     }
 
     /// The plan that was read from the file `name`.
@@ -72,6 +74,7 @@ impl SingleRun {
             file: Some(name.into()),
             variant: name.to_owned(),
             recorded,
+            is_older: head.is_older,
         })
     }
 

@@ -3,7 +3,6 @@
 //! Both are computed from true time. Faults can make each clock run fast or slow, and can move the wall clock forward or
 //! backward. The monotonic clock never goes back. Timers use the monotonic clock.
 
-use crate::behaviours::Behaviours;
 use crate::time::{Skew, Time};
 
 /// What every wall clock shows when a run begins. It is far from zero, so that a clock can be behind true time.
@@ -18,8 +17,6 @@ pub struct LocalClock {
     wall_offset: Skew,
     /// What the wall clock shows while it is frozen.
     frozen: Option<Time>,
-    /// As in [`Behaviours`].
-    pub(crate) timers_start_in_step: bool,
 }
 
 /// The pace of a clock since the last change.
@@ -54,23 +51,10 @@ impl Pace {
 pub const STOPPED_PPM: i32 = -999_999;
 
 impl LocalClock {
-    /// Correct clocks of an older model.
-    #[doc(hidden)]
-    #[must_use]
-    pub const fn behaving(behaviours: Behaviours) -> LocalClock {
-        LocalClock { timers_start_in_step: behaviours.timers_start_in_step, ..LocalClock::new() }
-    }
-
     /// Clocks without any error.
     #[must_use]
     pub const fn new() -> LocalClock {
-        LocalClock {
-            monotonic: Pace::TRUE,
-            wall: Pace::TRUE,
-            wall_offset: Skew::ZERO,
-            frozen: None,
-            timers_start_in_step: false,
-        }
+        LocalClock { monotonic: Pace::TRUE, wall: Pace::TRUE, wall_offset: Skew::ZERO, frozen: None }
     }
 
     /// What the wall clock shows at true time `now`.

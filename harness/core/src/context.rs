@@ -125,13 +125,6 @@ impl<'a, S: System> Context<'a, S> {
         self.clock.elapsed(self.now)
     }
 
-    /// The behaviours of the model that the plan has.
-    #[doc(hidden)]
-    #[must_use]
-    pub const fn behaviours(&self) -> crate::behaviours::Behaviours {
-        self.disk.behaviours
-    }
-
     /// The random number generator of this step.
     #[inline]
     pub fn rng(&mut self) -> &mut Draws {
@@ -141,9 +134,9 @@ impl<'a, S: System> Context<'a, S> {
     /// The time until a periodic timer first fires: a random part of `period` that is not zero.
     ///
     /// All nodes start together. A timer that begins with a whole period fires at the same times in every seed, so the time to notice
-    /// a fault depends on when the scenario injects it. In plans of format 1, the result is the whole period.
+    /// a fault depends on when the scenario injects it.
     pub fn first_period(&mut self, period: Duration) -> Duration {
-        if self.clock.timers_start_in_step || period.is_zero() {
+        if period.is_zero() {
             return period;
         }
         Duration::from_nanos(self.draws.between(1, period.as_nanos()))

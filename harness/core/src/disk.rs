@@ -38,8 +38,6 @@
 //! - Bit rot spares names and lengths, and a misdirected write stays within its file.
 //! - A full disk has no size. Deleting a file frees no space, overwriting needs none, and syncs never fail for lack of it.
 //!
-//! Saved plans of format 1 keep a simpler model. There, a failed sync loses all its writes, bit rot also hits deleted files, and a write into a hole succeeds on a full disk.
-//!
 //! # Design
 //!
 //! **A process that dies leaves its writes in the page cache.** The restarted process reads them, and a later power loss can still remove them. A system that answers on the basis of what it read, without a
@@ -92,8 +90,6 @@ mod pending;
 mod power_loss;
 mod sparse;
 mod syncs;
-
-use crate::behaviours::Behaviours;
 
 #[cfg(test)]
 mod model_tests;
@@ -183,7 +179,6 @@ pub struct Disk {
     /// What the changes of the current step replaced, newest last. `None` if no crash can happen within the step.
     undo: Option<Vec<Undo>>,
     drives: Option<Box<Drives>>,
-    pub(crate) behaviours: Behaviours,
 }
 
 #[derive(Clone, Copy, Debug)]
@@ -197,13 +192,6 @@ struct Sync {
 }
 
 impl Disk {
-    /// An empty disk of an older model.
-    #[doc(hidden)]
-    #[must_use]
-    pub fn behaving(behaviours: Behaviours) -> Disk {
-        Disk { behaviours, ..Disk::new() }
-    }
-
     /// Whether the disk has never been used. Unused disks are equal.
     #[inline]
     pub(crate) fn is_pristine(&self) -> bool {
@@ -213,7 +201,6 @@ impl Disk {
             && self.names.is_empty()
             && self.disk_faults.is_empty()
             && self.undo.is_none()
-            && self.behaviours == Behaviours::default()
     }
 
     /// An empty disk.
@@ -305,13 +292,11 @@ impl Disk {
             return Ok(offset);
         }
         let content = &self.files[file.0 as usize];
-        let fills_hole = || {
-            !self.behaviours.holes_have_space && content.lacks_space(units(&(offset..offset + len), SECTOR))
-        };
+        let fills_hole = || content.lacks_space(units(&(offset..offset + len), SECTOR));
         if (offset + len > content.cached.len() || fills_hole()) && self.is_full() {
             return Err(DiskError::Full);
         }
-        let has_data = self.behaviours.misdirects_any_write || (len > 0 && self.is_live(file));
+        let has_data = len > 0 && self.is_live(file);
         if !has_data || !self.is_exposed(file) {
             return Ok(offset);
         }

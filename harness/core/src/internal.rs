@@ -12,11 +12,5 @@ pub use check_facts::{Assertions, CheckFacts};
 /// Counts the open connections of a node with another host.
 pub struct ConnectionsOf<N>(pub fn(&N, crate::id::Address) -> usize);
 
-/// The behaviours of the plan that a disk belongs to.
-#[must_use]
-pub const fn behaviours_of(disk: &crate::disk::Disk) -> crate::behaviours::Behaviours {
-    disk.behaviours
-}
-
 /// The cases of a warning, whose text takes the place of the check. It is shown if some are excused, and none is judged.
 pub const WARNED: &str = "runs with this warning";

@@ -120,8 +120,7 @@
 
 pub mod system;
 pub mod facts;
-#[doc(hidden)]
-pub mod behaviours;
+
 pub mod context;
 #[doc(hidden)]
 pub mod commons;

@@ -20,6 +20,7 @@ mod storms;
 mod mutation;
 mod tuning;
 mod testing;
+mod searching;
 mod making;
 
 pub use evidence::Evidence;

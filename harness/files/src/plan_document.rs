@@ -28,7 +28,9 @@ use crate::parsing::present;
 #[derive(Deserialize)]
 #[serde(rename_all = "kebab-case", deny_unknown_fields)]
 pub(crate) struct PlanDocument {
-    format: u32,
+    /// The head of the file has been checked.
+    #[serde(rename = "format")]
+    _format: IgnoredAny,
     scenario: String,
     system: String,
     bug: Option<String>,
@@ -111,7 +113,6 @@ impl PlanDocument {
     /// The plan that the file describes. Its operations have no type yet.
     pub(crate) fn into_plan(self) -> Result<Plan, Problem> {
         let mut plan = Plan {
-            format: self.format,
             scenario: self.scenario,
             system: self.system,
             bug: self.bug,

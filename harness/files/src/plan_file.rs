@@ -11,7 +11,7 @@ use std::fmt::Write;
 use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
 use stormglass_plan::operation::Op;
-use stormglass_plan::plan::{FORMAT, OpenPlan, Plan};
+use stormglass_plan::plan::{OpenPlan, Plan};
 use stormglass_plan::problem::Problem;
 use stormglass_plan::workload::Operations;
 use toml::ser::ValueSerializer;
@@ -19,6 +19,7 @@ use toml::ser::ValueSerializer;
 use crate::diagnostic::Diagnostics;
 #[cfg(feature = "programs")]
 use crate::internal::variables;
+use crate::migrate::is_of_older_model;
 use crate::plan_document::{OperationLine, PlanDocument};
 use crate::source::Source;
 use crate::{memory, program_tables};
@@ -48,7 +49,6 @@ impl std::error::Error for SavePlanError {}
 /// If TOML cannot represent an operation, such as a unit struct.
 pub fn to_toml(plan: &Plan) -> Result<String, SavePlanError> {
     let OpenPlan {
-        format,
         scenario,
         system,
         bug,
@@ -77,7 +77,7 @@ pub fn to_toml(plan: &Plan) -> Result<String, SavePlanError> {
         ..
     } = plan;
     let mut text = HEADER.to_owned();
-    line(&mut text, "format", format)?;
+    line(&mut text, "format", &FORMAT)?;
     line(&mut text, "scenario", scenario)?;
     line(&mut text, "system", system)?;
     if let Some(bug) = bug {
@@ -205,7 +205,12 @@ pub struct PlanHead {
     pub scenario: String,
     /// The system, which defines the type of the operations.
     pub system: String,
+    /// Whether it was made on an older model, so that its run may no longer be the one that was saved.
+    pub is_older: bool,
 }
+
+/// The format of new plans. It increases when older plans could not be read or would have another meaning.
+pub(crate) const FORMAT: u32 = 4;
 
 /// The same fields in a file that may not be a plan, or may be a plan of another version.
 #[derive(Deserialize)]
@@ -213,6 +218,19 @@ struct PossibleHead {
     format: Option<i64>,
     scenario: Option<String>,
     system: Option<String>,
+}
+
+fn other_format(format: i64) -> Problem {
+    let help = match format > i64::from(FORMAT) {
+        true => "a newer version of Stormglass saved the plan: use that version to replay it",
+        false => {
+            "an older version of Stormglass saved the plan: use that version, or draw the plan again from its seed"
+        }
+    };
+    Problem::new("format", format!("the plan has format {format}, which this version cannot read"))
+        .found(format.to_string())
+        .expected(format!("a format from 1 to {FORMAT}"))
+        .help(help)
 }
 
 impl Source {
@@ -230,11 +248,11 @@ impl Source {
         };
         let missing = match (head.format, head.scenario, head.system) {
             (Some(format), ..) if !(1..=i64::from(FORMAT)).contains(&format) => {
-                return Err(self.diagnose(&Problem::other_format(format)).into());
+                return Err(self.diagnose(&other_format(format)).into());
             }
-            (Some(_), Some(scenario), Some(system)) => {
+            (Some(format), Some(scenario), Some(system)) => {
                 self.check_system(&system, systems)?;
-                return Ok(PlanHead { scenario, system });
+                return Ok(PlanHead { scenario, system, is_older: is_of_older_model(format) });
             }
             (None, ..) => "format",
             (_, None, _) => "scenario",

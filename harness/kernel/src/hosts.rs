@@ -7,7 +7,6 @@ use std::collections::VecDeque;
 use std::ops::{Deref, DerefMut};
 use std::sync::Arc;
 
-use stormglass_core::behaviours::Behaviours;
 use stormglass_core::clock::LocalClock;
 use stormglass_core::commons::Commons;
 use stormglass_core::context::{Context, Effect};
@@ -28,7 +27,7 @@ use operating_system::OperatingSystem;
 
 pub(crate) use client::ClientState;
 pub(crate) use clock::HostClock;
-pub(crate) use disk_faults::{DiskFaults, draws_of_failure, empty_disk};
+pub(crate) use disk_faults::{DiskFaults, draws_of_failure};
 pub(crate) use inbox::{Inbox, Input, NextInput};
 pub(crate) use pending_crash::{CrashTrigger, PendingCrash};
 pub(crate) use repeated_crash::{RecoveryPosition, RepeatedCrash};
@@ -70,8 +69,7 @@ pub(crate) struct Machines {
     watchers: u32,
     /// Whether the nodes stand for applications, which do in many steps what a state machine does in one.
     applications: bool,
-    /// As in [`Behaviours`].
-    emits_change_runs: bool,
+
     /// The conditions and points of all hosts.
     reach: Reach,
     pub(crate) commons: Commons,
@@ -167,12 +165,6 @@ impl<S: System> Hosts<S> {
     #[inline(always)]
     pub(crate) const fn is_node(&self, host: u32) -> bool {
         (host as usize) < self.nodes.0.len()
-    }
-
-    /// Whether the run is the same with and without the events that hosts emit.
-    #[inline(always)]
-    pub(crate) const fn emits_are_passive(&self) -> bool {
-        !S::OPERATING_SYSTEM && !self.common.0.emits_change_runs
     }
 
     /// Lets a node execute a step. Does nothing if it is down, unless it has outlived its process.
@@ -338,8 +330,8 @@ impl Machines {
         has_triggers: bool,
     ) -> Machines {
         let machine = Machine {
-            clock: HostClock::new(LocalClock::behaving(Behaviours::of_format(plan.format))),
-            disk: empty_disk(plan),
+            clock: HostClock::new(LocalClock::new()),
+            disk: Disk::new(),
             disk_faults: DiskFaults::new(),
             inbox: Inbox::new(),
             kept_down_by: Vec::new(),
@@ -354,7 +346,7 @@ impl Machines {
             slowed: false,
             watchers: u32::from(has_triggers),
             applications: false,
-            emits_change_runs: Behaviours::of_format(plan.format).emits_change_runs,
+
             reach: nothing_reached(conditions, points, plan),
             commons: Commons::default(),
             confinement: Confinement::new(plan, allows),

@@ -94,7 +94,7 @@
 //!
 //! **Observing does not change a run.** An effect's id, which keys its delay and all later draws, counts the earlier effects of its step without the emitted events. So does
 //! the position of a crash. The kernel reads a node's role after each of its steps, and takes one step at a time from its inbox, whether or not the node has emitted anything.
-//! This does not hold for plans of formats 1 to 3, or for systems with an operating system, whose events come from the model.
+//! This does not hold for systems with an operating system, whose events come from the model.
 //!
 //! **One event queue, one clock, one thread.** A run is a plain value: it can be copied, forked and compared. Parallelism comes from running many seeds at once.
 //!

@@ -4,7 +4,6 @@
 //! influence each other. Hosts are identified by their index in the cluster: nodes first, then clients.
 
 use fixedbitset::FixedBitSet;
-use stormglass_core::behaviours::Behaviours;
 use stormglass_core::cluster::Cluster;
 use stormglass_core::random::{CausalId, Draws, Purpose, Ratio};
 use stormglass_core::sorted::SortedMap;
@@ -418,12 +417,10 @@ impl Network {
     }
 
     /// From now on, only faults lose or reorder messages.
-    pub(crate) fn become_quiet(&mut self, behaviours: Behaviours) {
+    pub(crate) fn become_quiet(&mut self) {
         for link in std::iter::once(&mut self.link).chain(self.links.iter_mut().map(|(_, link)| link)) {
             link.loss = Ratio::ZERO;
-            if !behaviours.reorders_to_the_end {
-                link.reorder = Ratio::ZERO;
-            }
+            link.reorder = Ratio::ZERO;
         }
     }
 

@@ -203,7 +203,7 @@ impl<S: System> World<S> {
             Event::Timer { host, timer } => self.timer_due(host, timer, key),
             Event::Control(event) => self.process_control(event, id),
         }
-        if !self.observations.is_empty() && !self.hosts.emits_are_passive() {
+        if S::OPERATING_SYSTEM && !self.observations.is_empty() {
             self.update_roles();
         }
         self.direct(false);

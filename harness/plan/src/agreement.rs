@@ -16,7 +16,6 @@ impl OpenPlan {
     pub fn agrees_until(&self, other: &OpenPlan) -> Time {
         // Every field is named, so that a new one is not forgotten.
         let OpenPlan {
-            format,
             scenario: _,
             system,
             bug,
@@ -46,8 +45,8 @@ impl OpenPlan {
             names,
             script,
         } = other;
-        let is_same_world = (boot, format, wire, budget, limits)
-            == (&self.boot, &self.format, &self.wire, &self.budget, &self.limits)
+        let is_same_world = (boot, wire, budget, limits)
+            == (&self.boot, &self.wire, &self.budget, &self.limits)
             && (system, bug, engine, params) == (&self.system, &self.bug, &self.engine, &self.params)
             && (cluster, topology) == (&self.cluster, &self.topology)
             && (buggify, changes, checks, availability)

@@ -12,7 +12,7 @@ use stormglass_core::time::{Duration, Time};
 
 use crate::boot::{self, Boot};
 use crate::nemesis::{FaultSource, Features, Participants, Storm, end_of, forgetting};
-use crate::plan::{FORMAT, OpenPlan, OpenPlannedFault, Plan, TIMED, Timeline};
+use crate::plan::{OpenPlan, OpenPlannedFault, Plan, TIMED, Timeline};
 use crate::problem::Problem;
 use crate::random;
 use crate::scenario::{OpenScenario, OpenTimedFault, Phases, Repeat, Scenario};
@@ -169,7 +169,6 @@ fn draw(
     let has_storm = environment::has_storm(scenario);
     let points = if has_storm { buggify::draw(&system.buggify_points, seed) } else { Vec::new() };
     let mut plan = OpenPlan {
-        format: FORMAT,
         scenario: scenario.name.clone(),
         system: scenario.system.clone(),
         bug: scenario.bug.clone(),

@@ -28,17 +28,9 @@ use crate::trigger::{NodeChoice, Trigger};
 pub use OpenPlan as Plan;
 pub use OpenPlannedFault as PlannedFault;
 
-/// The format of new plans. It increases when older plans could not be read or would have another meaning.
-///
-/// Plans of all earlier formats open, and run as they did. Format 1 has a simpler model of disk faults, and its periodic timers start in
-/// step. In format 2, the hosts of unmodified programs have less variety, and only `/data` and `/var` are on their disks.
-pub const FORMAT: u32 = 4;
-
 /// Exactly what happens in one run.
 #[derive(Clone, Debug, PartialEq)]
 pub struct OpenPlan {
-    /// The [`FORMAT`] in which the plan was made.
-    pub format: u32,
     /// The name of the scenario: `raft/storm`.
     pub scenario: String,
     /// The system under test.
@@ -107,7 +99,6 @@ impl OpenPlan {
     pub fn quiet(system: &str, cluster: Cluster, span: Duration, seed: Seed) -> Plan {
         let end = Time::ZERO + span;
         Plan {
-            format: FORMAT,
             scenario: system.to_owned(),
             system: system.to_owned(),
             bug: None,

@@ -2,8 +2,6 @@
 
 use std::fmt;
 
-use crate::plan::FORMAT;
-
 /// Something wrong in a scenario or plan.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Problem {
@@ -77,21 +75,6 @@ impl Problem {
         Problem::new("workload", format!("the system needs the workload `{wanted}`, not `{found}`"))
             .found(format!("`[workload.{found}]`"))
             .expected(format!("`[workload.{wanted}]`"))
-    }
-
-    /// The plan was saved by another version.
-    #[must_use]
-    pub fn other_format(format: i64) -> Problem {
-        let help = match format > i64::from(FORMAT) {
-            true => "a newer version of Stormglass saved the plan: use that version to replay it",
-            false => {
-                "an older version of Stormglass saved the plan: use that version, or draw the plan again from its seed"
-            }
-        };
-        Problem::new("format", format!("the plan has format {format}, which this version cannot read"))
-            .found(format.to_string())
-            .expected(format!("a format from 1 to {FORMAT}"))
-            .help(help)
     }
 }
 

@@ -26,7 +26,6 @@
 
 use crate::judge::RECOVERS;
 use crate::{ClientHistory, ConfiguredSystem, FinishedRun, Judgement};
-use stormglass_core::behaviours::Behaviours;
 use stormglass_core::history::{Operation, OperationId, Outcome};
 use stormglass_core::random::Ratio;
 use stormglass_core::time::{Duration, Time};
@@ -97,8 +96,8 @@ fn after_the_promised_time(
     let links =
         || std::iter::once(&plan.network.link).chain(plan.network.links.iter().map(|link| &link.link));
     let loss = links().map(|link| link.loss).max().filter(|loss| !loss.is_zero() && !plan.quiet_end);
-    let is_in_order = plan.quiet_end && !Behaviours::of_format(plan.format).reorders_to_the_end;
-    let reorders = !is_in_order && links().any(|link| !link.reorder.is_zero());
+
+    let reorders = !plan.quiet_end && links().any(|link| !link.reorder.is_zero());
     let tried = outline.operations().iter().filter(|operation| operation.invoked.at >= recovery.by).count();
     // A request that is still open may only have lost itself or its answer, and not have been repeated yet.
     let are_open = late.iter().all(|&id| outline.operation(id).completed.is_none());

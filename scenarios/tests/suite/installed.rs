@@ -43,7 +43,7 @@ fn a_failure_of_a_shipped_scenario_can_be_kept() {
 #[test]
 fn a_kept_plan_in_which_nothing_succeeds_is_not_fully_checked() {
     let folder = tempdir().unwrap();
-    let plan = r#"format = 3
+    let plan = r#"format = 4
         scenario = "raft/mine"
         system = "raft"
         seed = 0

@@ -143,15 +143,12 @@ fn programs_do_not_see_the_settings_of_an_installed_server() {
 }
 
 #[test]
-fn an_older_plan_keeps_using_an_installed_package() {
+fn a_plan_uses_the_unpacked_copy_of_an_installed_package() {
     let computer = Computer::new("'debian:dash'", "cat /etc/word; echo forbidden");
     computer.write("cache/debian/dash/files/etc/word", "unpacked\n");
-    computer.write("cache/debian/dash/also-installed", "");
+
     computer.run("replay s.toml --seed 0 --shrink --save plan.toml", 1);
     assert!(computer.run("replay plan.toml --log info", 1).contains("logs unpacked"));
-    let plan = fs::read_to_string(computer.path("plan.toml")).unwrap();
-    computer.write("plan.toml", &plan.replace("format = 4", "format = 3"));
-    assert!(computer.run("replay plan.toml --log info", 1).contains("/etc/word: No such file"));
 }
 
 #[test]

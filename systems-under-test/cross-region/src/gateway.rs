@@ -32,8 +32,7 @@ pub(crate) struct Step<'a> {
     pub(crate) state: &'a RegionState,
     pub(crate) elapsed: Time,
     pub(crate) wall_clock: Time,
-    /// Whether an empty region serves without first asking the others for its records.
-    pub(crate) starts_at_once: bool,
+
     pub(crate) events: Vec<StoreEvent>,
     pub(crate) messages: Vec<(Address, StoreMessage)>,
     pub(crate) commands: Vec<RegionCommand>,

@@ -267,7 +267,7 @@ impl Store {
             state,
             elapsed: cx.elapsed(),
             wall_clock: cx.wall_clock(),
-            starts_at_once: cx.behaviours().new_regions_start_at_once && !self.has_past,
+
             events: Vec::new(),
             messages: Vec::new(),
             commands: Vec::new(),

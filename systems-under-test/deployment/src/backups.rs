@@ -27,8 +27,6 @@ pub(crate) struct Backups {
     /// The backup whose data a drill is loading.
     loading: Option<Restored>,
     source: Option<Source>,
-    /// Whether it also copies an empty region. A node that has lost its disk has restarted, and never does.
-    copies_empty: bool,
 }
 
 /// The backups of a leader in one term.
@@ -70,7 +68,6 @@ impl Source {
 
 impl Backups {
     pub(crate) fn start(&mut self, me: NodeId, layout: &Layout, cx: &mut Cx<'_>) {
-        self.copies_empty = cx.behaviours().new_regions_start_at_once && cx.elapsed() == Time::ZERO;
         if layout.stacks.iter().any(|stack| stack.archive == me) {
             let store = Setup { settings: StoreSettings::default(), bug: layout.system.object_store_bug };
             self.objects.insert(ObjectStore::new(store)).on_start(cx);
@@ -103,7 +100,7 @@ impl Backups {
         };
         self.source.take_if(|source| source.term != term.0);
         // A region that has lost its disks must not replace its backups with an empty one.
-        if self.source.is_none() && state.position() <= 1 && !store.is_serving() && !self.copies_empty {
+        if self.source.is_none() && state.position() <= 1 && !store.is_serving() {
             return;
         }
         let start = |epoch, since, cx: &mut Cx<'_>| Source {

@@ -24,7 +24,7 @@ use crate::args::{RunId, cores};
 use crate::exit::{ExitStatus, UsageError};
 use crate::minimizing::Minimizer;
 use crate::output::{not_printed, notice};
-use crate::{files, html_page, plan_file, single_run};
+use crate::{files, html_page, kept, plan_file, single_run};
 
 /// Run one seed or a saved plan again, and show what happened
 #[derive(Debug, Args)]
@@ -165,7 +165,9 @@ impl Replay {
         if self.availability {
             run.case = run.case.measuring();
         }
-        let shown = Shown { run, minimized, can_be_minimized: self.engine.is_none() };
+        let find = &|origin: &_| kept::scenario_of(app, origin);
+        let shown =
+            Shown { console: app.console(), find, run, minimized, can_be_minimized: self.engine.is_none() };
         match (self.format, &self.output) {
             (ReplayFormat::Text, _) => {
                 if self.trace || self.log.is_some() {
@@ -228,7 +230,7 @@ impl Replay {
     }
 
     /// Writes the run in a format for other programs.
-    fn export(&self, app: &App, shown: &Shown, out: &mut dyn Write) -> Result<ExitStatus, UsageError> {
+    fn export(&self, app: &App, shown: &Shown<'_>, out: &mut dyn Write) -> Result<ExitStatus, UsageError> {
         let run = &shown.run;
         let conclude = |report: &Report| {
             shown.warn(report);
@@ -237,14 +239,15 @@ impl Replay {
             {
                 notice(&format!("warning: {}: {reason}", run.scenario.name));
             }
-            shown.unmet_expectation(report).iter().for_each(|warning| notice(warning));
-            shown.exit_status(report)
+            let (conclusion, status) = shown.conclusion(report)?;
+            conclusion.iter().for_each(|text| notice(text));
+            Ok(status)
         };
         if self.format == ReplayFormat::Html {
             let report = run.report()?;
             let messages = self.messages.unwrap_or_default();
             html_page::write(&app.registry, &*run.case, &shown.failure(&report), messages, cores(), out)?;
-            return Ok(conclude(&report));
+            return conclude(&report);
         }
         let report = traced(&*run.case, run.seed, Tracing::On).map_err(|problem| run.error(&problem))?;
         let Some(trace) = &report.trace else {
@@ -264,7 +267,7 @@ impl Replay {
             }
         };
         written.and_then(|()| out.write_all(&text)).map_err(|error| not_printed(&error))?;
-        Ok(conclude(&report))
+        conclude(&report)
     }
 }
 

@@ -10,6 +10,7 @@ use stormglass_explore::internal::{FailedRun, Kept, KeptFile, Origin, Renewed, T
 use stormglass_explore::shrink::EndReason;
 use stormglass_explore::{Registry, audited};
 use stormglass_files::Source;
+use stormglass_files::migrate::in_present_format;
 use stormglass_plan::engine::Digest;
 use stormglass_plan::problem::Problem;
 
@@ -166,14 +167,19 @@ impl Keeper<'_> {
             report.verdict.violation().filter(|_| !kept.has_outdated_premise()).map(|_| report.digest);
         let summary = match if digest.is_some() { Tested::Exact } else { kept.test() } {
             Tested::Variant(run) => Summary::Fails(run),
-            Tested::Passed(_) if !expect.is_ok() => {
+            Tested::Passed(_) | Tested::Undecided(_) if !expect.is_ok() => {
                 return Err(in_file(Problem::new("", "no run of it shows the violation that it expects")));
             }
-            Tested::Passed(evidence) if evidence.stale.is_none() && self.origin.is_none() => return Ok(None),
-            Tested::Exact | Tested::Passed(_) => {
-                // An older file keeps its text, with all that the user has written into it.
+            Tested::Passed(evidence)
+                if evidence.stale.is_none() && self.origin.is_none() && !kept.is_older =>
+            {
+                return Ok(None);
+            }
+            Tested::Exact | Tested::Passed(_) | Tested::Undecided(_) => {
+                // A file with only a plan keeps its text, with all that the user has written into it.
                 let text = match kept.file.is_none() && source.text.contains("\nscenario = ") {
-                    true => source.text.replace("\r\n", "\n"),
+                    true => in_present_format(&source.text)
+                        .map_err(|it| in_file(Problem::new("", it.to_string())))?,
                     false => comments.clone() + &kept.exact.case.file(Seed(0)).map_err(in_file)?,
                 };
                 Exact { kept, origin, text, digest }.save_with_forms(minimizer, file)?

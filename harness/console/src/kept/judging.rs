@@ -9,10 +9,11 @@ use stormglass_files::Source;
 use stormglass_plan::problem::Problem;
 use stormglass_plan::scenario::{Expect, Scenario};
 use stormglass_story::coverage::Checked;
-use stormglass_story::failure::Failure;
+use stormglass_story::failure::{Failure, failure_page};
 
 use super::opening::{FindScenario, Opened, open};
 use super::{missing_violation, unchecked};
+use crate::exit::ExitStatus;
 use crate::internal::announce;
 use crate::invocation::failures_folder;
 use crate::output::warn_about;
@@ -21,6 +22,7 @@ use crate::{Console, files, plan_file, progress};
 
 const DENY_STALE: &str = "STORMGLASS_DENY_STALE";
 
+const OLDER: &str = "This plan was made on an older model.";
 const MUST_PASS: &str = "This plan was kept because it failed once. It must pass now.";
 const HAS_A_COPY: &str =
     " If you have changed a setting or a file of its scenario, change the plan's copy too.";
@@ -87,7 +89,7 @@ pub fn judge(
     find: FindScenario<'_>,
 ) -> Result<Passed, String> {
     let source = Source::open(file).map_err(|diagnostics| diagnostics.to_string())?;
-    let head = source.plan_head(&console.registry.names()).map_err(|diagnostics| diagnostics.to_string())?;
+
     let Opened { kept, missing, .. } =
         open(console.registry, &source, None, find).map_err(|error| error.to_string())?;
     warn_about(&source.file, kept.exact.case.warnings());
@@ -102,11 +104,48 @@ pub fn judge(
             .help("the command `keep` writes it");
         return Err(source.diagnose(&problem).to_string());
     };
-    let scenario = Scenario { checks: checks_of(&source, &head.system), ..Scenario::named(&head.scenario) }
-        .about(format!("The plan kept in {}.", file.display()));
-    let judge = Judge { console, file, kept: &kept, scenario, page };
+    let judge = Judge::new(console, file, &source, &kept, page)?;
     let passed = if expect.is_ok() { judge.must_pass() } else { judge.must_fail(expect) }?;
     Ok(Passed { has_warned: passed.has_warned || missing.is_some(), ..passed })
+}
+
+/// Goes on after the exact run of a plan of an older model has passed. Returns what further runs have shown, and their result.
+///
+/// # Errors
+/// The mistake in the file.
+pub(crate) fn beyond_exact_run(
+    console: Console<'_>,
+    file: &Path,
+    find: FindScenario<'_>,
+) -> Result<(String, ExitStatus), String> {
+    let source = Source::open(file).map_err(|diagnostics| diagnostics.to_string())?;
+    let Opened { kept, missing, .. } =
+        open(console.registry, &source, None, find).map_err(|error| error.to_string())?;
+    if !kept.is_failure() {
+        return Ok((
+            format!("{OLDER} It names no single check, so no other runs were tried."),
+            ExitStatus::Ok,
+        ));
+    }
+    warn_about(&source.file, missing.as_slice());
+    let judge = Judge::new(console, file, &source, &kept, failure_page)?;
+    let tested = judge.test();
+    let (case, name) = match &tested {
+        Tested::Exact => (&*kept.exact.case, "its run with the present settings of its scenario"),
+        Tested::Variant(run) => (&*run.case, &run.name[..]),
+        Tested::Undecided(evidence) => return Ok((judge.undecided(evidence), ExitStatus::Undecided)),
+        Tested::Passed(Evidence { counts, .. }) => {
+            return Ok((
+                format!("{OLDER} Further runs were tried: {counts}.{}", judge.renewal()),
+                ExitStatus::Ok,
+            ));
+        }
+    };
+    let page = judge.page_of_other(
+        case,
+        &format!("{OLDER} Its exact run passes, but {name} fails.{}", judge.renewal()),
+    )?;
+    Ok((page, ExitStatus::Violated))
 }
 
 struct Judge<'j> {
@@ -117,7 +156,22 @@ struct Judge<'j> {
     page: fn(&Failure<'_>) -> String,
 }
 
-impl Judge<'_> {
+impl<'j> Judge<'j> {
+    fn new(
+        console: Console<'j>,
+        file: &'j Path,
+        source: &Source,
+        kept: &'j Kept,
+        page: fn(&Failure<'_>) -> String,
+    ) -> Result<Judge<'j>, String> {
+        let head =
+            source.plan_head(&console.registry.names()).map_err(|diagnostics| diagnostics.to_string())?;
+        let scenario =
+            Scenario { checks: checks_of(source, &head.system), ..Scenario::named(&head.scenario) }
+                .about(format!("The plan kept in {}.", file.display()));
+        Ok(Judge { console, file, kept, scenario, page })
+    }
+
     fn must_pass(&self) -> Result<Passed, String> {
         let (exact, mut passed) = (&*self.kept.exact.case, Passed::default());
         if self.kept.file.is_none() {
@@ -157,6 +211,7 @@ impl Judge<'_> {
                 );
                 Err(self.page_of_other(&*case, &reason)?)
             }
+            Tested::Undecided(evidence) => Err(self.undecided(&evidence)),
             Tested::Passed(Evidence { counts, stale }) => {
                 let advice = stale.as_ref().map(|why| {
                     format!("\n          This does not show that its bug is fixed: {why}.{}", self.renewal())
@@ -203,6 +258,15 @@ impl Judge<'_> {
 
     fn test(&self) -> Tested {
         progress::during(&format!("running {}", self.file.display()), || self.kept.test())
+    }
+
+    fn undecided(&self, Evidence { counts, stale }: &Evidence) -> String {
+        let why = stale.as_deref().unwrap_or_default();
+        format!(
+            "UNDECIDED {}: {counts}\n          {OLDER} These runs do not show that its bug is fixed: {why}.{}",
+            self.file.display(),
+            self.renewal()
+        )
     }
 
     fn renewal(&self) -> String {

@@ -9,11 +9,6 @@ use crate::exit::UsageError;
 /// Prepares the scenario that a kept failure names.
 pub type FindScenario<'f> = &'f dyn Fn(&Origin) -> Result<Box<dyn Case>, UsageError>;
 
-/// For callers that have no scenarios.
-pub(crate) fn no_scenario(_: &Origin) -> Result<Box<dyn Case>, UsageError> {
-    Err(UsageError::new("this program has no scenarios"))
-}
-
 pub(crate) struct Opened {
     pub(crate) kept: Kept,
     pub(crate) origin: Origin,

@@ -70,7 +70,7 @@ pub fn execute_basic(test: &PlainTest, words: Vec<String>) -> Result<ExitStatus,
     } else {
         None
     };
-    let shown = Shown { run, minimized, can_be_minimized: true };
+    let shown = Shown { console: test.console(), find: keeper.find, run, minimized, can_be_minimized: true };
     if arguments.traces {
         shown.print_events(Tracing::On, out)?;
     }

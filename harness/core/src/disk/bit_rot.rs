@@ -14,29 +14,21 @@ impl Disk {
             Some(drive) => vec![drive],
             None => (0..self.files.len() as u32).map(FileId).collect(),
         };
-        let size = |file: FileId| match &self.files[file.0 as usize].durable {
-            durable if self.behaviours.bit_rot_is_blind => durable.stored(durable.len()) as u64 * 8,
-            _ => self.live_bits(file),
-        };
-        let sizes: Vec<u64> = files.iter().map(|&file| size(file)).collect();
+
+        let sizes: Vec<u64> = files.iter().map(|&file| self.live_bits(file)).collect();
         let whole = sizes.iter().sum();
         if whole == 0 {
             return 0;
         }
-        let drawn: Vec<u64> = match self.behaviours.bit_rot_is_blind {
-            true => (0..bits).map(|_| draws.below(whole)).collect(),
-            false => distinct(bits.into(), whole, draws).into_iter().collect(),
-        };
-        let mut hits = 0;
-        for mut bit in drawn {
+
+        for mut bit in distinct(bits.into(), whole, draws) {
             let mut index = 0;
             while let Some(beyond) = bit.checked_sub(sizes[index]) {
                 (bit, index) = (beyond, index + 1);
             }
             self.files[files[index].0 as usize].durable.flip(bit);
-            hits += u64::from(bit < self.live_bits(files[index]));
         }
-        hits
+        whole.min(bits.into())
     }
 
     /// The number of durable bits at the start of a file that the node has neither deleted nor cut off. The holes of a sparse file

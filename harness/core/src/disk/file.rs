@@ -160,13 +160,6 @@ impl File {
         self.drop_old_bytes();
     }
 
-    /// A failed sync in a plan of format 1: the pending writes before `before` never become durable.
-    pub(super) fn drop_writes(&mut self, before: WriteMark) {
-        self.pending
-            .retain(|change| change.mark >= before || matches!(change.kind, ChangeKind::SetLen { .. }));
-        self.drop_old_bytes();
-    }
-
     /// Undoes the latest change, whose position is `mark`.
     pub(super) fn undo(&mut self, mark: WriteMark, replaced: Replaced, reserved: Reserved) {
         self.reserved = reserved;

@@ -44,18 +44,6 @@ fn bit_rot_hits_only_the_live_file_and_each_bit_once() {
 }
 
 #[test]
-fn bit_rot_in_format_1_counts_only_hits_of_the_live_file() {
-    let mut hits = 0;
-    for seed in 0..400 {
-        let mut disk = Disk::behaving(crate::behaviours::Behaviours::of_format(1));
-        (0..4).for_each(|_| _ = store(&mut disk, &[0; 64]));
-        assert_eq!(disk.flip_bits(1, &mut draws(seed)), ones(&disk));
-        hits += ones(&disk);
-    }
-    assert!((70..130).contains(&hits), "{hits}");
-}
-
-#[test]
 fn faults_have_no_effect_on_deleted_files() {
     let mut disk = Disk::new();
     let file = store(&mut disk, &[0; 64]);
@@ -102,10 +90,6 @@ fn survivors(empty: &Disk) -> BTreeSet<Vec<u8>> {
 #[test]
 fn a_failed_sync_keeps_any_subset_of_its_sectors() {
     assert_eq!(survivors(&Disk::new()).len(), 8);
-    assert_eq!(
-        survivors(&Disk::behaving(crate::behaviours::Behaviours::of_format(1))),
-        BTreeSet::from([vec![0; 3]])
-    );
 }
 
 #[test]
@@ -125,16 +109,13 @@ fn a_failed_sync_of_the_directory_keeps_any_prefix_of_its_changes() {
 
 #[test]
 fn a_later_write_to_a_failed_page_makes_all_of_it_durable() {
-    for (mut disk, expected) in
-        [(Disk::new(), b"AABB"), (Disk::behaving(crate::behaviours::Behaviours::of_format(1)), b"..BB")]
-    {
-        let file = store(&mut disk, b"....");
-        disk.write(file, 0, b"AA").unwrap();
-        sync(&mut disk, SyncTarget::File(file), SyncFate::Failed);
-        disk.write(file, 2, b"BB").unwrap();
-        sync(&mut disk, SyncTarget::File(file), SyncFate::Durable);
-        assert_eq!(disk.durable("data").unwrap(), expected);
-    }
+    let mut disk = Disk::new();
+    let file = store(&mut disk, b"....");
+    disk.write(file, 0, b"AA").unwrap();
+    sync(&mut disk, SyncTarget::File(file), SyncFate::Failed);
+    disk.write(file, 2, b"BB").unwrap();
+    sync(&mut disk, SyncTarget::File(file), SyncFate::Durable);
+    assert_eq!(disk.durable("data").unwrap(), b"AABB");
 }
 
 #[test]
@@ -215,13 +196,4 @@ fn a_full_disk_rejects_exactly_the_writes_into_holes() {
         let accepts = |sector| disk.write(file, (sector * SECTOR) as u64, &[1]).is_ok();
         assert_eq!((0..written.len()).map(accepts).collect::<Vec<_>>(), written, "seed {seed}");
     }
-}
-
-#[test]
-fn holes_have_space_in_format_1() {
-    let mut disk = Disk::behaving(crate::behaviours::Behaviours::of_format(1));
-    let file = store(&mut disk, &[]);
-    disk.set_len(file, 4_096).unwrap();
-    disk.add_fault(DiskFault::new(1, cause(1), DiskFaultKind::Full));
-    assert!(disk.write(file, 1_000, &[1]).is_ok());
 }

@@ -51,9 +51,8 @@ impl Disk {
         mark
     }
 
-    /// If bit rot also hits deleted files, they must keep their content.
     pub(crate) fn close(&mut self, file: FileId) {
-        self.files[file.0 as usize].is_closed = !self.behaviours.bit_rot_is_blind;
+        self.files[file.0 as usize].is_closed = true;
     }
 
     /// Makes the first `count` entries of the journal durable.

@@ -97,18 +97,14 @@ impl Disk {
                     None => self.files[file.0 as usize].make_durable(before),
                     Some((start, end)) => self.files[file.0 as usize].make_part_durable(before, start..end),
                 },
-                SyncFate::Failed if self.behaviours.failed_sync_loses_all => {
-                    self.files[file.0 as usize].drop_writes(before);
-                }
+
                 SyncFate::Failed => self.files[file.0 as usize].fail_sync(before, atomic, draws),
             },
             SyncTarget::Directory => {
                 let covered = self.pending_names.partition_point(|(mark, _)| *mark < before);
                 let written = match (fate, draws) {
                     (SyncFate::Durable, _) => covered,
-                    (SyncFate::Failed, Some(draws)) if !self.behaviours.failed_sync_loses_all => {
-                        draws.between(0, covered as u64) as usize
-                    }
+                    (SyncFate::Failed, Some(draws)) => draws.between(0, covered as u64) as usize,
                     _ => 0,
                 };
                 self.commit_names(written);

@@ -2,7 +2,6 @@
 
 use std::sync::Arc;
 
-use stormglass_core::behaviours::Behaviours;
 use stormglass_core::cluster::Cluster;
 use stormglass_core::numbered::sort_by_number;
 use stormglass_core::random::{CausalId, Draws, Purpose, Seed, mix};
@@ -81,9 +80,7 @@ impl Ground {
             plan.cluster = Cluster::new(plan.cluster.nodes().iter().copied(), clients);
         }
         form.operations.into_iter().for_each(|line| line.add_to(&mut plan));
-        if Behaviours::of_format(plan.format).invokes_before_start {
-            plan.operations.iter_mut().for_each(|it| it.at = it.at.max(Time::from_nanos(1)));
-        }
+
         plan.boot.iter_mut().for_each(|boot| boot.until = boot.until.min(plan.timeline.heal));
         if let Some(workload) = form.workload {
             plan.problems().into_iter().next().map_or(Ok(()), Err)?;

@@ -38,6 +38,8 @@ pub(super) struct Outcome {
     /// How it has failed, if it has.
     pub(super) symptom: Option<Symptom>,
     pub(super) facts: Facts,
+    /// Whether the check counts what it judges.
+    pub(super) has_cases: bool,
     /// Its cost in events.
     pub(super) work: u64,
     /// When it stopped.
@@ -146,6 +148,7 @@ fn run(ground: &Ground, trial: &Trial, copies: &mut Copies) -> Outcome {
                 [check, PANIC, HANG, "limits"].contains(&it.check()) && !it.violation().is_some_and(is_unfair)
             };
             outcome.facts.extend((!verdicts.iter().any(is_open)).then_some(Fact::Decided));
+            outcome.has_cases = run.counts.cases_of(check).next().is_some();
             let has_judged = run.counts.cases_of(check).any(|cases| cases.judged > 0);
             outcome.facts.extend(has_judged.then_some(Fact::Judged));
             let has_resumed = resumes(&run.injected_faults, &outline, violated_at);

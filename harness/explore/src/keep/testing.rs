@@ -5,26 +5,20 @@ use std::sync::Arc;
 use stormglass_core::numbered::sort_by_number;
 use stormglass_core::random::Seed;
 use stormglass_files::{Diagnostics, Source};
-use stormglass_plan::plan::OpenPlan;
 use stormglass_plan::problem::Problem;
 
-use super::drawing::{Variant, checked};
+use super::drawing::Variant;
 use super::evidence::{Evidence, FormName};
 use super::file::{KeptFile, inside};
-use super::form::Form;
 use super::ground::{Freedom, Ground};
 use super::runner::Runner;
-use super::settings;
 use super::situation::{Fact, Facts};
+use super::{searching, settings};
 use crate::case::Case;
 use crate::names::PANIC;
 use crate::prepare::{PlanSource, Prepared, Saved, Trial};
 use crate::run::panics::catch_panic;
 use crate::subject::{Regression, Subject};
-
-/// A file with only a plan gets nearby runs for this much work, but no fewer and no more than these.
-const NEARBY_WORK: u64 = 500_000;
-const NEARBY_RUNS: (u64, u64) = (6, 200);
 
 /// One more write or packet moves the place of a step that counts them. So forms also run with counts that differ by these.
 const RECOUNTS: std::ops::Range<i32> = -2..7;
@@ -41,6 +35,8 @@ pub struct Kept {
     pub followed: Vec<String>,
     /// `None` if the file has only a plan.
     pub file: Option<KeptFile>,
+    /// Whether its plan was made on an older model.
+    pub is_older: bool,
     /// `None` if the plan is not that of a system under test, or names no single check.
     pub(super) ground: Option<Ground>,
 }
@@ -53,6 +49,8 @@ pub enum Tested {
     Variant(FailedRun),
     /// None does.
     Passed(Evidence),
+    /// None does, but the plan is of an older model, and the runs have not tested what it was kept for.
+    Undecided(Evidence),
 }
 
 /// A failing run of a form.
@@ -116,7 +114,8 @@ impl Kept {
             .is_some_and(|it| it.freedom() == Freedom::None || it.has_written_faults() && followed.len() > 1);
         followed.retain(|it| it != settings::FAULTS || needs_faults);
         let follows = scenario.is_some() && file.as_ref().is_some_and(|it| it.follows.is_some());
-        Ok(Kept { exact, follows, followed, file, ground })
+        let is_older = source.plan_head(&[subject.name()])?.is_older;
+        Ok(Kept { exact, follows, followed, file, is_older, ground })
     }
 
     /// The same for a plan that was made from this case.
@@ -164,12 +163,21 @@ impl Kept {
         self.ground.is_some()
     }
 
-    /// Runs the exact plan and then the forms, in a fixed order. Of a file with only a plan, it makes only nearby runs.
+    /// Runs the exact plan and then the forms, in a fixed order. Of a file with only a plan, it makes only nearby runs. If all pass, a plan of an
+    /// older model also gets seeds of its scenario.
     #[must_use]
     pub fn test(&self) -> Tested {
-        let Some((file, ground)) = self.file.as_ref().zip(self.ground.as_ref()) else {
-            return self.test_nearby();
+        let tested = match self.file.as_ref().zip(self.ground.as_ref()) {
+            Some((file, ground)) => self.test_forms(file, ground),
+            None => self.test_nearby(),
         };
+        match self.ground.as_ref().filter(|_| self.is_older) {
+            Some(ground) => searching::with_seeds(ground, tested),
+            None => tested,
+        }
+    }
+
+    fn test_forms(&self, file: &KeptFile, ground: &Ground) -> Tested {
         let mut runner = Runner::new(ground, 1);
         let exact = (!self.has_outdated_premise()).then(|| runner.run(&ground.exact));
         if exact.as_ref().is_some_and(|it| it.symptom.is_some()) {
@@ -217,52 +225,11 @@ impl Kept {
         let is_undecided = |facts: &Facts| !facts.contains(&Fact::Decided);
         match exact.is_some_and(|it| is_undecided(&it.facts)) && facts.iter().flatten().all(is_undecided) {
             true => Tested::Exact,
-            false => Tested::Passed(Evidence::of(forms, &facts)),
+            false => match Evidence::of(forms, &facts) {
+                evidence if self.is_older && evidence.stale.is_some() => Tested::Undecided(evidence),
+                evidence => Tested::Passed(evidence),
+            },
         }
-    }
-
-    /// The nearby form of a file with only a plan. Its minimizer may have removed written faults, and only the scenario can tell.
-    pub(super) fn older_nearby(&self) -> Option<(&Ground, Form)> {
-        let ground = self.ground.as_ref()?;
-        if ground.plan().bug.is_some() {
-            return Some((ground, ground.with_slack(Form::of(ground.plan()))));
-        }
-        let is_safe =
-            ground.scenario.is_some() || !ground.exact.is_assertion(&ground.check) && !ground.needs_time();
-        Some((ground, ground.nearby().filter(|_| is_safe)?))
-    }
-
-    fn test_nearby(&self) -> Tested {
-        let stale = Some("the file has only an exact plan, which any edit can disarm".to_owned());
-        let Some((ground, form)) = self.older_nearby() else {
-            return Tested::Passed(Evidence {
-                counts: "its plan passes, and nearby runs could accuse correct code".to_owned(),
-                stale,
-            });
-        };
-        let (mut runner, mut number, mut work) = (Runner::new(ground, 1), 0, 0);
-        while number < NEARBY_RUNS.0 || !ground.is_costly() && number < NEARBY_RUNS.1 && work < NEARBY_WORK {
-            // Some edits leave the draws alone, so some runs keep the seed.
-            let drawn = if number == 0 {
-                ground.unvaried(&form)
-            } else {
-                ground.draw(&form, Variant { number, boot: number / 3 })
-            };
-            let with_seed = |trial: Trial| {
-                let mut plan = OpenPlan::clone(&trial.plan);
-                plan.seed = ground.plan().seed;
-                checked(&trial, plan)
-            };
-            if let Ok(trial) = if number % 4 == 1 { drawn.and_then(with_seed) } else { drawn } {
-                let outcome = runner.run(&trial);
-                work += outcome.work;
-                if outcome.symptom.is_some() && needs_its_bug(&trial, &mut runner) {
-                    return Tested::Variant(FailedRun::new(trial, FormName::Nearby, number));
-                }
-            }
-            number += 1;
-        }
-        Tested::Passed(Evidence { counts: format!("its plan and {number} nearby runs pass"), stale })
     }
 }
 
@@ -295,7 +262,7 @@ impl FailedRun {
 }
 
 /// A run that also fails without its planted bug shows something else.
-fn needs_its_bug(trial: &Trial, runner: &mut Runner<'_>) -> bool {
+pub(super) fn needs_its_bug(trial: &Trial, runner: &mut Runner<'_>) -> bool {
     trial.correct_version().ok().flatten().is_none_or(|correct| runner.run(&correct).symptom.is_none())
 }
 

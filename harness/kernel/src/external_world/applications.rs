@@ -103,7 +103,7 @@ impl<S: System> ExternalWorld<S> {
 
     fn step_passively(&mut self, host: usize, now: Time, event: Option<S::Event>) -> Option<()> {
         let world = self.run.world();
-        if !world.hosts().emits_are_passive() {
+        if S::OPERATING_SYSTEM {
             let emit = |cx: &mut Context<'_, S>| event.into_iter().for_each(|event| cx.emit(event));
             return match world.hosts().is_node(host as u32) {
                 true => self.step_node(host, now, |_, cx| emit(cx)),

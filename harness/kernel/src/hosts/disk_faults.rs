@@ -1,20 +1,14 @@
 //! The active faults of a disk that change its syncs.
 
-use stormglass_core::behaviours::Behaviours;
 use stormglass_core::disk::{Disk, DiskError, SyncFate, SyncId};
 use stormglass_core::random::{CausalId, Draws, Purpose, Ratio};
 use stormglass_core::time::Duration;
 use stormglass_plan::fault::{FailSync, FailSyncOnce, LyingSync, OpenFault, ReorderSyncs, SlowDisk};
 use stormglass_plan::latency::Latency;
-use stormglass_plan::plan::{OpenPlan, OpenPlannedFault};
+use stormglass_plan::plan::OpenPlannedFault;
 
 use crate::injected_faults::InjectedFaults;
 use crate::queue::FOLLOW_UP;
-
-/// A new disk with the model of faults that the format of the plan has.
-pub(crate) fn empty_disk(plan: &OpenPlan) -> Disk {
-    Disk::behaving(Behaviours::of_format(plan.format))
-}
 
 /// They decide what a sync has written if it fails at the event with this id.
 pub(crate) fn draws_of_failure(id: CausalId) -> Draws {

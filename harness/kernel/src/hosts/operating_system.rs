@@ -1,7 +1,6 @@
 //! The state of hosts that have an [operating system](System::OPERATING_SYSTEM), which keeps running while their process is killed
 //! or paused.
 
-use stormglass_core::internal::behaviours_of;
 use stormglass_core::random::CausalId;
 use stormglass_core::system::{Client as _, Node as _, System};
 use stormglass_core::time::Time;
@@ -39,9 +38,7 @@ impl<S: System> Hosts<S> {
 
     /// Whether only the process of the host is dead, and its operating system finishes the syncs that have begun.
     pub(crate) fn finishes_syncs(&self, host: u32) -> bool {
-        S::OPERATING_SYSTEM
-            && self.is_killed(host)
-            && !behaviours_of(self.disk(host as usize)).kill_aborts_syncs
+        S::OPERATING_SYSTEM && self.is_killed(host)
     }
 
     /// What the monotonic clock of a host shows.

@@ -68,9 +68,6 @@ impl Machines {
 impl<S: System> Hosts<S> {
     /// The number of effects of this step after which the pending crash of the host happens. `None` if it does not happen in this step.
     pub(crate) fn crash_position(&mut self, host: u32, effects: &[Effect<S>]) -> Option<usize> {
-        if !S::OPERATING_SYSTEM && !self.emits_are_passive() {
-            return self.count_effects(host, effects, effects.len());
-        }
         let crash = self.pending_crash(host).filter(|_| !self.is_down(host))?;
         // The network of a host would send again what the crash of a process has cut off.
         let cuts_step = !S::OPERATING_SYSTEM || crash.unsynced.is_power_loss();

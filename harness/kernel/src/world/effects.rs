@@ -2,7 +2,6 @@
 
 use stormglass_core::context::Effect;
 use stormglass_core::id::Address;
-use stormglass_core::internal::behaviours_of;
 use stormglass_core::random::CausalId;
 use stormglass_core::system::System;
 use stormglass_plan::fault::Release;
@@ -24,19 +23,15 @@ pub(super) struct Step {
 const PASSIVE_EVENTS: u64 = 1 << 44;
 
 /// Numbers the effects of a step. The number of an effect decides its id, and so its delay and the draws of the step that it causes.
+#[derive(Default)]
 pub(super) struct Numbering {
-    emits_are_passive: bool,
     effects: u64,
     events: u64,
 }
 
 impl Numbering {
-    pub(super) const fn new(emits_are_passive: bool) -> Numbering {
-        Numbering { emits_are_passive, effects: 0, events: 0 }
-    }
-
     pub(super) const fn next<S: System>(&mut self, effect: &Effect<S>) -> u64 {
-        if matches!(effect, Effect::Emit(_)) && self.emits_are_passive {
+        if matches!(effect, Effect::Emit(_)) && !S::OPERATING_SYSTEM {
             self.events += 1;
             PASSIVE_EVENTS + self.events - 1
         } else {
@@ -51,7 +46,7 @@ impl<S: System> World<S> {
     /// that has only emitted events.
     #[inline(always)]
     pub(super) fn needs_execution(&self) -> bool {
-        !self.effects.is_empty() || (self.hosts.are_watched() && self.hosts.emits_are_passive())
+        !self.effects.is_empty() || (!S::OPERATING_SYSTEM && self.hosts.are_watched())
     }
 
     pub(super) fn execute_effects(&mut self, host: u32, id: CausalId) {
@@ -89,10 +84,7 @@ impl<S: System> World<S> {
             Effect::Write { mark } => Some(*mark),
             _ => None,
         });
-        if S::OPERATING_SYSTEM
-            && crash.is_some()
-            && !behaviours_of(self.hosts.disk(host as usize)).faults_hit_logs
-        {
+        if S::OPERATING_SYSTEM && crash.is_some() {
             // The step of a program ends with its first packet or change of the disk, so it has printed its lines before the crash.
             effects.extract_if(end.., |effect| !matches!(effect, Effect::Emit(_))).for_each(drop);
         } else {
@@ -101,7 +93,7 @@ impl<S: System> World<S> {
         self.effects = effects;
         self.notice_effects(host);
         let mut effects = std::mem::take(&mut self.effects);
-        let mut numbering = Numbering::new(self.hosts.emits_are_passive());
+        let mut numbering = Numbering::default();
         for effect in &mut effects {
             // A run with a boot always takes this path.
             let id = self.schedule.effect_id(step.id.child(numbering.next(effect)));
@@ -157,7 +149,7 @@ impl<S: System> World<S> {
                 if let Effect::Emit(event) = std::mem::replace(effect, executed()) {
                     self.emit(step, event);
                 }
-                return !self.hosts.emits_are_passive();
+                return S::OPERATING_SYSTEM;
             }
             rare => {
                 let effect = std::mem::replace(rare, executed());

@@ -3,7 +3,6 @@
 //! All state that a fault changes is stored with the index of the fault in the plan. The end of the fault removes exactly this
 //! state. Each family of faults has its own file.
 
-use stormglass_core::behaviours::Behaviours;
 use stormglass_core::disk::{DiskFault, DiskFaultKind};
 use stormglass_core::random::{CausalId, Draws, Purpose};
 use stormglass_core::time::Time;
@@ -198,8 +197,7 @@ impl dyn Control + '_ {
     pub(super) fn heal(&mut self, id: CausalId) {
         self.note(Kind::Phase, id, &mut |_| Note::Heal);
         if self.plan().quiet_end {
-            let behaviours = Behaviours::of_format(self.plan().format);
-            self.parts().network.become_quiet(behaviours);
+            self.parts().network.become_quiet();
         }
         self.parts().faults.take_waiting();
         if let Some(events) = self.parts().points {

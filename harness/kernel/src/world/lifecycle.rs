@@ -1,7 +1,7 @@
 //! The part of faults that needs the types of the system: hosts start, crash and are replaced, timers move, and messages are removed.
 
-use stormglass_core::behaviours::Behaviours;
 use stormglass_core::disk::CrashLoss;
+use stormglass_core::disk::Disk;
 use stormglass_core::history::Outcome;
 use stormglass_core::id::Address;
 use stormglass_core::random::CausalId;
@@ -14,7 +14,7 @@ use stormglass_threads::panics;
 
 use super::versions::BY_OPERATOR;
 use super::{Observation, World};
-use crate::hosts::{HostClock, Input, PendingCrash, empty_disk};
+use crate::hosts::{HostClock, Input, PendingCrash};
 use crate::network::Reset;
 use crate::queue::FOLLOW_UP;
 use crate::schedule::{ControlEvent, Event};
@@ -93,7 +93,7 @@ impl<S: System> World<S> {
         }
         if let Some(client) = self.hosts.client_mut(host as usize) {
             client.has_booted = true;
-            if !client.waiting.is_empty() && !Behaviours::of_format(self.plan.format).invokes_before_start {
+            if !client.waiting.is_empty() {
                 self.schedule.push_control(
                     self.now(),
                     id.child(FOLLOW_UP),
@@ -152,7 +152,7 @@ impl<S: System> World<S> {
             self.renew_client(host);
         }
         // The next client runs on a new machine.
-        *self.hosts.disk_mut(host) = empty_disk(&self.plan);
+        *self.hosts.disk_mut(host) = Disk::new();
         let now = self.now();
         self.ledger.add_event(host, id, now);
         let open = self.hosts.client_mut(host as usize).and_then(|client| {

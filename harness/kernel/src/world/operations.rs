@@ -2,7 +2,6 @@
 
 use std::collections::VecDeque;
 
-use stormglass_core::behaviours::Behaviours;
 use stormglass_core::history::Outcome;
 use stormglass_core::id::Address;
 use stormglass_core::random::{CausalId, Purpose};
@@ -57,7 +56,7 @@ impl<S: System> World<S> {
         }
         let (now, plan) = (self.schedule.now(), &self.plan);
         let Some(client) = self.hosts.client_mut(host as usize) else { return };
-        if !client.has_booted && !Behaviours::of_format(plan.format).invokes_before_start {
+        if !client.has_booted {
             return;
         }
         if !plan.waits.is_empty() && waits_for_point(plan, self.points.as_deref(), &client.waiting, now) {

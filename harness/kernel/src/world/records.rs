@@ -157,7 +157,7 @@ impl<S: System> World<S> {
         let Some((address, id)) = self.trace.as_deref().and_then(TraceBuffer::step) else { return };
         let step = Step { host: self.index_of(address), address, id };
         self.record_fired_points(step.host, id);
-        let mut numbering = Numbering::new(self.hosts.emits_are_passive());
+        let mut numbering = Numbering::default();
         for effect in &effects {
             self.record_effect(&step, id.child(numbering.next(effect)), effect);
         }

@@ -174,11 +174,10 @@ impl<S: System> World<S> {
         } else if self.trace.is_some() {
             self.record_quiet_step(host, id);
         }
-        if self.hosts.emits_are_passive() {
-            self.update_role(host);
-        }
         if S::OPERATING_SYSTEM {
             self.serve_commons(host, id);
+        } else {
+            self.update_role(host);
         }
     }
 
@@ -206,10 +205,9 @@ impl<S: System> World<S> {
     }
 
     /// Processes the inputs in the inbox of a host until it is busy again, or until a node has taken a step: monitors must check its events
-    /// before the next one. If emits are not passive, only a step with an event ends the turn.
+    /// before the next one. In a system with an operating system, only a step with an event ends the turn.
     pub(super) fn process_inbox(&mut self, host: u32, id: CausalId) {
-        let (takes_turns, events) =
-            (self.hosts.emits_are_passive() && self.hosts.is_node(host), self.events());
+        let (takes_turns, events) = (!S::OPERATING_SYSTEM && self.hosts.is_node(host), self.events());
         loop {
             let has_had_turn = takes_turns && self.events() > events;
             let now = self.now();

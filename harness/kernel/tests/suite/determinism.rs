@@ -8,7 +8,6 @@ use stormglass_core::prelude::*;
 use stormglass_kernel::{MonitoredRun, World};
 use stormglass_plan::engine::Tracing;
 use stormglass_plan::fault::{Crash, Fault, Loss, Pause, ReorderSyncs};
-use stormglass_plan::plan::Plan;
 
 /// Two runs of the same plan are equal: digest, counts, history, and trace.
 #[test]
@@ -141,8 +140,7 @@ fn without_a_fault_only_its_consequences_change() {
 /// changelog.
 #[test]
 fn digests_are_stable_between_versions() {
-    let digests =
-        |format| [0, 1, 2].map(|seed| run(&probe(), Plan { format, ..storm(seed) }).run.digest.to_string());
-    assert_eq!(digests(3), ["52290cf2a0e3a587", "e4a04be0a9771350", "82fa0e4419dbe65b"]);
-    assert_eq!(digests(4), ["4f708fbd65b24c01", "e63889085d79bc7e", "7bc790a582a94579"]);
+    let digests = [0, 1, 2].map(|seed| run(&probe(), storm(seed)).run.digest.to_string());
+
+    assert_eq!(digests, ["4f708fbd65b24c01", "e63889085d79bc7e", "7bc790a582a94579"]);
 }

@@ -81,9 +81,9 @@ fn a_failed_sync_may_keep_its_page_and_a_later_write_repairs_it() {
     assert!(kept.contains(&150) && kept.contains(&149), "{kept:?}");
 }
 
-/// A failed sync is reported. In a plan of format 1, its writes are lost in the next crash, even if later syncs succeed.
+/// A failed sync is reported, and a crash then loses at most the writes that it covered.
 #[test]
-fn a_failed_sync_is_reported_and_in_format_1_its_writes_are_lost() {
+fn a_failed_sync_is_reported() {
     let fail = || Fault::FailSync(FailSync { target: nodes(&[1]), rate: Ratio::ONE });
     // There are fifty records before, during and after the fault. Each is synced within 2 ms.
     for (crash_at, failing, kept) in
@@ -91,9 +91,12 @@ fn a_failed_sync_is_reported_and_in_format_1_its_writes_are_lost() {
     {
         let crash = (crash_at, 1_600, crash(CrashLoss::Everything));
         let faults = if failing { vec![(505, 1_005, fail()), crash] } else { vec![crash] };
-        let seen = run(&durable(), Plan { format: 1, disk: syncing_in(2), ..plan(2, faults) });
-        assert_eq!(kept_by_the_crash(&seen), kept, "failing: {failing}, a crash at {crash_at}");
-        assert_eq!(seen.run.stats.bytes_lost, 0, "the failed sync has already dropped its writes");
+        let seen = run(&durable(), Plan { disk: syncing_in(2), ..plan(2, faults) });
+        let most = if failing { kept + 50 } else { kept };
+        assert!(
+            (kept..=most).contains(&kept_by_the_crash(&seen)),
+            "failing: {failing}, a crash at {crash_at}"
+        );
         let failures = |node, from, until| {
             seen.of(node, from, until)
                 .iter()

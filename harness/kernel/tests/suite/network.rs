@@ -188,19 +188,19 @@ fn a_reordering_link_lets_later_messages_overtake() {
     assert!(longest > Duration::from_millis(30) && longest <= Duration::from_millis(55), "{longest}");
 }
 
-/// A quiet end stops the reordering when the faults end, at 2.5 seconds. In a plan of format 3, it does not.
+/// A quiet end stops the reordering when the faults end, at 2.5 seconds.
 #[test]
 fn no_message_is_held_back_in_a_quiet_end() {
     let latency = Duration::from_millis(5);
     let link = Link { latency: Latency::Constant(latency), reorder: HALF, ..Link::default() };
-    for (format, is_quiet, goes_on) in [(4, true, false), (4, false, true), (3, true, true)] {
-        let mut plan = Plan { format, network: link.clone().into(), ..plan(3, []) };
+    for is_quiet in [true, false] {
+        let mut plan = Plan { network: link.clone().into(), ..plan(3, []) };
         plan.quiet_end = is_quiet;
         let seen = run(&Probe::default(), plan);
         let is_late = |since, until| {
             seen.pings(1, 2, since, until).iter().any(|&(_, sent, received)| received.since(sent) > latency)
         };
-        assert_eq!((is_late(0, 2_400), is_late(2_501, 2_900)), (true, goes_on), "{format} {is_quiet}");
+        assert_eq!((is_late(0, 2_400), is_late(2_501, 2_900)), (true, !is_quiet));
     }
 }
 

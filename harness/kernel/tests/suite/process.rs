@@ -56,11 +56,11 @@ fn a_crash_cancels_timers() {
 }
 
 /// With a crash after k effects, exactly the first k effects happen. They are pings to n2, n3 and n4, a write, a sync, and the
-/// timer. The crash happens in the first step that has effects: the tick at 510 ms. Its event comes first, and counts only up to format 3.
+/// timer. The crash happens in the first step that has effects: the tick at 510 ms. Its event comes first, and does not count.
 #[test]
 fn a_crash_within_a_step_executes_exactly_the_first_effects() {
-    for (format, counted) in (0..=7).map(|counted| (3, counted)).chain((0..=6).map(|counted| (4, counted))) {
-        let effects = counted + u32::from(format == 4);
+    for counted in 0..=6 {
+        let effects = counted + 1;
         let probe = Probe { durable: true, ..Probe::default() };
         // No unsynced data is lost, so the disk contains everything that was written.
         let inject = Fault::Crash(Crash {
@@ -69,7 +69,7 @@ fn a_crash_within_a_step_executes_exactly_the_first_effects() {
             unsynced: CrashLoss::Nothing,
         });
         let mut silent = plan(4, [(509, 1_000, inject)]);
-        silent.format = format;
+
         // n1 ticks before it receives any message.
         silent.network.link.latency = Latency::Constant(Duration::from_millis(2));
         silent.disk.sync = Latency::Constant(Duration::from_millis(2));

@@ -175,13 +175,13 @@ fn an_operation_waits_for_its_point() {
 
 #[test]
 fn an_operation_at_the_time_zero_waits_for_the_start_of_its_client() {
-    let starts_first = |format, seed| {
-        let plan = Plan { format, seed: Seed(seed), ..with_operations(1, &[(0, 0, 1)], plan(1, [])) };
+    let starts_first = |seed| {
+        let plan = Plan { seed: Seed(seed), ..with_operations(1, &[(0, 0, 1)], plan(1, [])) };
         let records = run_traced(&Probe::default(), plan, Tracing::On).run.trace.unwrap().records;
         let place = |kind| {
             records.iter().rposition(|it| it.kind == kind && it.address == Some(ClientId(0).into())).unwrap()
         };
         place(Kind::Start) < place(Kind::Invoke)
     };
-    assert!((0..16).all(|seed| starts_first(4, seed)) && !(0..16).all(|seed| starts_first(3, seed)));
+    assert!((0..16).all(starts_first));
 }

@@ -9,7 +9,7 @@ use super::network_and_disk::{check_atomic_write, check_latency, check_network};
 use super::references::spares_clients;
 use super::size::{too_many_clients, too_many_nodes};
 use crate::fault::Target;
-use crate::plan::{Disks, FORMAT, Network, OpenPlan, OpenPlannedFault, Timeline};
+use crate::plan::{Disks, Network, OpenPlan, OpenPlannedFault, Timeline};
 use crate::problem::Problem;
 
 /// More problems than this are not reported.
@@ -28,9 +28,7 @@ impl OpenPlan {
             // The other checks iterate over all members.
             return problems;
         }
-        if !(1..=FORMAT).contains(&self.format) {
-            problems.push(Problem::other_format(i64::from(self.format)));
-        }
+
         if nodes == 0 {
             problems.push(Problem::new("cluster.nodes", "a cluster needs at least one node"));
         }

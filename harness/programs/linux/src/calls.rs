@@ -62,7 +62,6 @@ use crate::net::Socket;
 use crate::os::Os;
 use crate::readiness::Edges;
 use crate::scheduler::{Turn, note_turn};
-use crate::simpler;
 use crate::tasks::futex::Key;
 use crate::tasks::{Id, State, signals};
 use call::Call;
@@ -202,11 +201,8 @@ pub(crate) fn execute(os: &mut Os, id: Id, pending: Pending) -> Result<(), Failu
     // The call may close its descriptor, or replace the memory with its arguments.
     let described = os.config.traces_calls.then(|| describe::Described::new(os, id, number, arguments));
     let (name, mut call) = (Sysno::new(number as usize), Call::new(os, id, arguments, progress));
-    let is_simpler = call.os.config.host.behaviours.linux_is_simpler;
-    let lacks = |calls: &[Sysno]| is_simpler && name.is_some_and(|name| calls.contains(&name));
-    let entry = table::find(number).filter(|_| !lacks(simpler::MISSING_CALLS));
+    let entry = table::find(number);
     let outcome = match entry {
-        _ if lacks(&simpler::OPTIONAL_CALLS) => Err(Errno::ENOSYS.into()),
         Some(entry) => entry.execute(&mut call),
         None => telling::execute(&mut call, number).unwrap_or_else(|| {
             let name = name.map_or_else(|| format!("system call {number}"), |name| name.to_string());

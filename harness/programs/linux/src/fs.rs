@@ -220,11 +220,6 @@ impl Inode {
 }
 
 impl FileSystem {
-    /// Whether files are as in older plans: without privileges, access control lists and the details of images.
-    pub(crate) fn is_simpler(&self) -> bool {
-        self.config.behaviours.containers_are_services
-    }
-
     /// Checks `R_OK`, `W_OK` and `X_OK`.
     pub(crate) fn allows(&self, ino: Ino, access: i32) -> Result<(), Errno> {
         let inode = self.inode(ino);
@@ -237,7 +232,7 @@ impl FileSystem {
             return Err(Errno::EACCES);
         }
         let only_reads = access & (libc::W_OK | if inode.is_folder() { 0 } else { libc::X_OK }) == 0;
-        if only_reads && self.actor.has(Capability::ReadAll) && !self.is_simpler() {
+        if only_reads && self.actor.has(Capability::ReadAll) {
             return Ok(());
         }
         let allowed = match self.actor.has(Capability::OverridePermissions) {
@@ -307,11 +302,9 @@ impl FileSystem {
     pub(crate) fn add_generated(&mut self, of: Ino, text: Vec<u8>) -> Ino {
         let (mut inode, source) =
             (Inode::new(Kind::File(Content::Bytes(text)), Place::ReadOnly, 0o444, self.now), self.inode(of));
-        if !self.is_simpler() {
-            (inode.attributes, inode.parent, inode.name) =
-                (source.attributes.clone(), source.parent, source.name.clone());
-            inode.identity = Some(Identity { number: of, links: source.links, is_generated: true });
-        }
+        (inode.attributes, inode.parent, inode.name) =
+            (source.attributes.clone(), source.parent, source.name.clone());
+        inode.identity = Some(Identity { number: of, links: source.links, is_generated: true });
         self.add_anonymous(inode)
     }
 

@@ -6,7 +6,6 @@ use std::net::{IpAddr, Ipv4Addr};
 use std::path::PathBuf;
 use std::sync::Arc;
 
-use stormglass_core::behaviours::Behaviours;
 use stormglass_core::clock::EPOCH;
 use stormglass_core::disk::Disk;
 use stormglass_core::random::Draws;
@@ -51,7 +50,6 @@ pub struct Config {
 #[derive(Clone, Debug)]
 #[non_exhaustive]
 pub struct HostConfig {
-    pub behaviours: Behaviours,
     /// Commands start as this user, and it owns the files that the machine begins with.
     pub user: User,
     /// The user, the group and the permissions of those installed files and folders that have their own.
@@ -186,7 +184,6 @@ impl Config {
             limits: Limits::default(),
             traces_calls: false,
             host: HostConfig {
-                behaviours: Behaviours::default(),
                 user: User { id: USER, group: USER, ..User::default() },
                 attributes: BTreeMap::new(),
                 folders: Vec::new(),

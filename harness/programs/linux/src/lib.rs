@@ -38,7 +38,7 @@ mod proc;
 pub mod net;
 mod network_files;
 mod clock;
-mod simpler;
+
 mod requirements;
 
 #[doc(hidden)]

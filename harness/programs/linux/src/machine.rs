@@ -65,10 +65,9 @@ impl Machine {
         let fs = FileSystem::boot(&config, host.disk, host.wall.as_nanos() as Nanos, shared)?;
         let elapsed = host.elapsed.as_nanos() as Nanos;
         // Some programs subtract from the monotonic clock, or take 0 for "never". A host has run for a while before its first boot here.
-        let uptime_offset = match (config.host.behaviours.uptime_is_shared, elapsed < MILLISECOND) {
-            (true, _) => 1_000 * SECOND,
-            (false, true) => host.draws.between(1_000 * SECOND as u64, 1_000_000 * SECOND as u64) as Nanos,
-            (false, false) => host.draws.between(20 * SECOND as u64, 120 * SECOND as u64) as Nanos - elapsed,
+        let uptime_offset = match elapsed < MILLISECOND {
+            true => host.draws.between(1_000 * SECOND as u64, 1_000_000 * SECOND as u64) as Nanos,
+            false => host.draws.between(20 * SECOND as u64, 120 * SECOND as u64) as Nanos - elapsed,
         };
         let mut os = Os {
             tasks: Tasks::default(),
@@ -82,7 +81,7 @@ impl Machine {
             draws: host.draws.clone(),
             files: Files::default(),
             fs,
-            network: Network::among(config.address, &config.host.neighbourhood, config.host.behaviours),
+            network: Network::among(config.address, &config.host.neighbourhood),
             report: Report::default(),
             short_io: Default::default(),
             preempting: Default::default(),
@@ -270,12 +269,6 @@ impl Machine {
     /// Sends `SIGTERM` to the first process of a job. If that has gone into the background, to those that it has left behind.
     pub fn terminate(&mut self, job: Job, host: &mut Host<'_>) {
         self.on(host, |machine| tasks::signal_job(&mut machine.os, job, libc::SIGTERM));
-    }
-
-    /// Forgets the syncs in progress, which a crash has aborted.
-    pub fn abort_syncs(&mut self) {
-        self.syncing = None;
-        self.os.fs.abort_syncs();
     }
 
     /// Stops or continues all processes. The network keeps working.

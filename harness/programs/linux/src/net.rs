@@ -26,7 +26,6 @@ use std::sync::Arc;
 
 pub use nix::errno::Errno;
 use slab::Slab;
-use stormglass_core::behaviours::Behaviours;
 use stormglass_core::random::{CausalId, Draws, Purpose};
 use stormglass_core::time::Time;
 
@@ -148,16 +147,16 @@ impl Network {
     /// A host without sockets. It reaches the addresses that have the same first number as its own.
     #[must_use]
     pub fn new(address: Ipv4Addr) -> Network {
-        Network::among(address, &Neighbourhood::default(), Behaviours::of_format(2))
+        Network::among(address, &Neighbourhood::default())
     }
 
     /// A host that finds the other addresses of its neighbours by asking for them.
     #[doc(hidden)]
     #[must_use]
-    pub fn among(address: Ipv4Addr, neighbourhood: &Neighbourhood, behaviours: Behaviours) -> Network {
+    pub fn among(address: Ipv4Addr, neighbourhood: &Neighbourhood) -> Network {
         Network {
             sockets: Slab::new(),
-            wire: Wire::new(address, neighbourhood, behaviours),
+            wire: Wire::new(address, neighbourhood),
             draws: Draws::new(CausalId::from_u64(address.to_bits().into()), Purpose::Node),
             connections: BTreeMap::new(),
             time_wait: VecDeque::new(),

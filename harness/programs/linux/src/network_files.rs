@@ -14,10 +14,7 @@ use crate::tasks::INIT;
 
 /// The text of `/etc/hosts`.
 pub(crate) fn hosts(config: &Config) -> String {
-    let mut hosts = "127.0.0.1 localhost\n".to_owned();
-    if !config.host.behaviours.lacks_ipv6 {
-        hosts += "::1 localhost ip6-localhost ip6-loopback\n";
-    }
+    let mut hosts = "127.0.0.1 localhost\n::1 localhost ip6-localhost ip6-loopback\n".to_owned();
     // A server that listens on its own name must get the address that others find.
     if config.hosts.iter().all(|(_, name)| *name != config.name) {
         _ = writeln!(hosts, "{} {}", own_address(config), config.name);
@@ -48,20 +45,14 @@ pub(crate) fn resolver(config: &Config) -> String {
 
 /// A program opens the file with this path for writing. Returns whether the model follows what it writes.
 pub(crate) fn open_sysctl(os: &mut Os, ino: Ino, path: &str) -> bool {
-    let is_followed = |it: &Sysctl| {
-        !os.config.host.behaviours.tcp_ignores_sysctls
-            || matches!(it, Sysctl::FreeBind | Sysctl::FreeBindOfIpv6)
-    };
-    let sysctl = Sysctl::all().filter(is_followed).find(|it| it.path() == path);
+    let sysctl = Sysctl::all().find(|it| it.path() == path);
     os.network.opened_sysctls.extend(sysctl.map(|sysctl| (ino, sysctl)));
     sysctl.is_some()
 }
 
 /// A program writes to a file. Returns whether that is the file of a setting, which then has the new value.
 pub(crate) fn write_sysctl(os: &mut Os, ino: Ino, offset: u64, bytes: &[u8]) -> Result<bool, Errno> {
-    let opened =
-        os.network.opened_sysctls.get(&ino).filter(|_| !os.config.host.behaviours.tcp_ignores_sysctls);
-    let Some(&sysctl) = opened else { return Ok(false) };
+    let Some(&sysctl) = os.network.opened_sysctls.get(&ino) else { return Ok(false) };
     // Linux takes only what is written to the start of the file.
     let result = if offset == 0 {
         os.network.sysctls_mut().set(sysctl, &String::from_utf8_lossy(bytes))

@@ -9,7 +9,6 @@ use crate::descriptors::{FileId, Object, terminal::Side};
 use crate::fs::{Content, Ino, Inode, Kind, PROC, Place};
 use crate::interface::Config;
 use crate::os::Os;
-use crate::simpler;
 use crate::tasks::namespace::{First, SUPERVISED};
 use crate::tasks::{INIT, Id};
 
@@ -83,13 +82,6 @@ pub(crate) fn refresh(os: &mut Os, folder: Ino) {
         [] if is_empty => {
             fill(os, folder, id, id);
             os.fs.install_folder(folder, b"task");
-            if os.config.host.behaviours.linux_is_simpler {
-                for (name, _) in os.fs.list(folder) {
-                    if simpler::OF_PROCESS.iter().all(|it| it.as_bytes() != name) {
-                        os.fs.remove_built_in(folder, &name);
-                    }
-                }
-            }
         }
         ["task"] => set_folders(os, folder, &os.tasks.threads_of(id)),
         ["task", thread] if is_empty => fill(os, folder, id, thread.parse().unwrap_or(id)),

@@ -24,7 +24,7 @@ use crate::interface::Failure;
 use crate::os::Os;
 use crate::tasks::stacks::Loop;
 use crate::tasks::{Id, State, Thread, signals};
-use crate::{coverage, debugger, simpler};
+use crate::{coverage, debugger};
 
 /// The longest step.
 const SLICE: Nanos = 200 * MICROSECOND;
@@ -32,8 +32,6 @@ const SLICE: Nanos = 200 * MICROSECOND;
 const SWITCH: u64 = 16;
 
 const CALL: Nanos = MICROSECOND;
-/// On a simpler Linux, a call takes that much longer for each of these numbers of calls since all threads have last waited.
-const CALLS_PER_STEP_UP: Nanos = 2_000;
 
 /// A thread that has computed for this many ticks without a call may spin. The test is repeated whenever that time has doubled.
 const FIRST_SUSPICION: u64 = 2;
@@ -52,8 +50,6 @@ pub(crate) struct Scheduler {
     ready: Vec<Id>,
     /// The ticks since all threads have last waited.
     busy: u64,
-    /// The calls since then. Only a simpler Linux counts them.
-    busy_calls: Nanos,
 }
 
 impl Scheduler {
@@ -72,7 +68,7 @@ impl Scheduler {
             if !continues || os.draws.below(SWITCH) == 0 {
                 let next_timer = self.find_ready(os);
                 let Some(&chosen) = os.draws.pick(&self.ready) else {
-                    (self.busy, self.busy_calls) = (0, 0);
+                    self.busy = 0;
                     return Ok(next_timer.map(|span| os.clock.now + span));
                 };
                 if is_over {
@@ -143,12 +139,9 @@ impl Scheduler {
         coverage::prepare(os, id)?;
         preemption::prepare(os, id)?;
         os.tracer.clock().set(os.clock.read(Base::Monotonic), os.clock.wall_offset - os.clock.uptime_offset);
-        if os.config.host.behaviours.linux_is_simpler {
-            os.tracer.clock().make_even();
-            self.busy_calls += 1;
-        }
+
         let stop = run_to_stop(os, id, &mut self.busy)?;
-        let cost = os.tracer.clock().spent() + CALL * (1 + self.busy_calls / CALLS_PER_STEP_UP);
+        let cost = os.tracer.clock().spent() + CALL;
         os.clock.now += cost;
         coverage::collect(os, id);
         match stop {
@@ -221,15 +214,7 @@ fn run_to_stop(os: &mut Os, id: Id, busy: &mut u64) -> Result<Result<Stop, Round
                 os.tasks.thread_mut(id).real.registers_mut().set_result(result);
                 continue;
             }
-            Stop::Call(number, arguments)
-                if os.config.host.behaviours.linux_is_simpler
-                    && simpler::takes_no_turn(number, arguments) =>
-            {
-                let real = &mut os.tasks.thread_mut(id).real;
-                let result = real.allow_code(number as i64, arguments)?;
-                real.registers_mut().set_result(result.unwrap_or_else(|errno| -(errno as i64) as u64));
-                continue;
-            }
+
             stop => return Ok(Ok(stop)),
         }
         if ticks >= FIRST_SUSPICION

@@ -46,8 +46,6 @@ pub struct Clock {
     pauses: AtomicI64,
     /// What [`Clock::set`] has set.
     start: AtomicI64,
-    /// The mask of [`SLOW`], or 0 if the clock is even.
-    pub(crate) slow_mask: AtomicI64,
 }
 
 impl Clock {
@@ -58,13 +56,6 @@ impl Clock {
         self.readings_left.store(READINGS, Relaxed);
         self.pauses.store(0, Relaxed);
         self.start.store(monotonic, Relaxed);
-        self.slow_mask.store(SLOW.0, Relaxed);
-    }
-
-    /// Until the next [`Clock::set`], all readings take the same time, and a `pause` takes none.
-    #[doc(hidden)]
-    pub fn make_even(&self) {
-        self.slow_mask.store(0, Relaxed);
     }
 
     /// The time that readings have taken since [`Clock::set`], in nanoseconds.
@@ -86,16 +77,13 @@ impl Clock {
 
     /// A `pause` takes as long as a reading. Returns whether the thread has read the clock since its last stop, and whether it must stop.
     pub(crate) fn pause(&self) -> (bool, bool) {
-        if self.slow_mask.load(Relaxed) == 0 {
-            return (false, false);
-        }
         (READINGS - self.readings_left.load(Relaxed) > self.pauses.fetch_add(1, Relaxed), self.read().1)
     }
 
     /// Reads the monotonic clock for a program. Also returns whether the thread must stop.
     pub(crate) fn read(&self) -> (i64, bool) {
         let left = self.readings_left.fetch_sub(1, Relaxed) - 1;
-        let delay = if left & self.slow_mask.load(Relaxed) == SLOW.1 { DELAY } else { 0 };
+        let delay = if left & SLOW.0 == SLOW.1 { DELAY } else { 0 };
         (self.monotonic.fetch_add(READING + delay, Relaxed), left < 0)
     }
 }

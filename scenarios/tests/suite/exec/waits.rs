@@ -62,7 +62,7 @@ fn a_node_gets_out_of_a_busy_wait() {
 
 #[test]
 #[ignore = "takes many runs: just long-test"]
-fn long_a_whole_run_repeats_and_only_an_older_plan_exceeds_the_limit() {
+fn long_a_whole_run_repeats() {
     let folder = built(SOURCE);
     fs::write(folder.path().join("waits.toml"), SCENARIO).unwrap();
     assert_eq!(stormglass(&folder, "explain waits.toml --seed 0 --save plan.toml").0, 0);
@@ -70,10 +70,6 @@ fn long_a_whole_run_repeats_and_only_an_older_plan_exceeds_the_limit() {
     let (status, out, errors) = stormglass(&folder, "replay plan.toml");
     assert!(status == 1 && out.contains("recovers") && !out.contains("endless"), "{out}{errors}");
     assert_eq!(stormglass(&folder, "replay plan.toml").1, out);
-    let plan = fs::read_to_string(folder.path().join("plan.toml")).unwrap();
-    fs::write(folder.path().join("plan.toml"), plan.replace("format = 4", "format = 3")).unwrap();
-    let (status, out, errors) = stormglass(&folder, "replay plan.toml");
-    assert!(status == 3 && out.contains("endless"), "{out}{errors}");
 }
 
 #[test]

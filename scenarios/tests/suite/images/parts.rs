@@ -91,20 +91,6 @@ fn an_image_keeps_what_it_has_where_other_hosts_have_built_in_files() {
 }
 
 #[test]
-fn an_older_plan_keeps_the_files_that_it_had() {
-    let script = "cd /srv; echo '>' * $(stat -c %h one); stormglass-assert always fails false";
-    let (folder, _) = stack(vec![special_files()], script);
-    run(&folder, "replay compose.yaml --seed 0 --shrink --save plan.toml", 1);
-    assert!(run(&folder, "replay plan.toml --log info", 1).contains("> null one pipe removed two 2"));
-    write(
-        &folder,
-        "plan.toml",
-        &crate::installed::read(&folder, "plan.toml").replace("format = 4", "format = 3"),
-    );
-    assert!(run(&folder, "replay plan.toml --log info", 1).contains("> one two 1"));
-}
-
-#[test]
 fn what_is_dropped_is_named_at_each_run() {
     let folder = tempdir().unwrap();
     let layer = Layer::new()

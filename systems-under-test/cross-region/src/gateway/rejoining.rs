@@ -29,7 +29,6 @@ impl Rejoining {
         let copied = |link: &Link| link.report.as_ref().map(|(lineage, _)| lineage.last().position);
         let others = || links.iter().filter(|link| link.region != step.state.region);
         let waits = own == 0
-            && !step.starts_at_once
             && others().any(|link| link.report.is_none())
             && step.elapsed.since(self.since) < step.setup.settings.link_timeout;
         let Some(source) = others().max_by_key(|link| copied(link)).filter(|link| copied(link) > Some(own))

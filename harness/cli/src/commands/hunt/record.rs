@@ -92,8 +92,7 @@ impl Record {
             Ok(bytes) => {
                 let text = stormglass_files::text::decode(bytes)
                     .map_err(|error| refused(&format!("cannot be read: {error}")))?;
-                Record::read(&text)
-                    .map_err(|error| refused(&format!("is no record of a hunt: {error}")))?
+                Record::read(&text).map_err(|error| refused(&format!("is no record of a hunt: {error}")))?
             }
             Err(error) if error.kind() == ErrorKind::NotFound => Record {
                 format: FORMAT,

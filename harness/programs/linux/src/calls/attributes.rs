@@ -199,8 +199,7 @@ fn file_system(call: &mut Call<'_>, inode: Option<Ino>) -> [u64; 15] {
     let free = if is_full { 0 } else { (1_u64 << 23).saturating_sub(fs.used() / PAGE) };
     let [blocks, free] =
         inode.and_then(|it| fs.room_around(it)).map_or([1 << 24, free], |it| it.map(|bytes| bytes / PAGE));
-    let is_read_only =
-        place == Place::ReadOnly || inode.is_some_and(|it| !fs.is_simpler() && fs.is_read_only(it));
+    let is_read_only = place == Place::ReadOnly || inode.is_some_and(|it| fs.is_read_only(it));
     let flags = 0x20
         | u64::from(is_read_only)
         | if inode.is_some_and(|it| fs.forbids_code(it)) { libc::ST_NOEXEC } else { 0 };

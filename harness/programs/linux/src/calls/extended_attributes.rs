@@ -4,7 +4,7 @@ use nix::errno::Errno;
 
 use super::call::{Call, HERE, only};
 use super::{Abort, Arguments, Outcome, done};
-use crate::fs::{Ino, Kind};
+use crate::fs::Ino;
 
 const LONGEST_NAME: usize = 256;
 const LONGEST_VALUE: u64 = 1 << 16;
@@ -98,22 +98,16 @@ fn give(call: &Call<'_>, bytes: &[u8], address: u64, room: u64) -> Outcome {
 }
 
 fn set(call: &mut Call<'_>, ino: Ino, name: Vec<u8>, (address, len): (u64, u64), flags: u64) -> Outcome {
-    let (flags, fs) = (only(flags, libc::XATTR_CREATE | libc::XATTR_REPLACE)?, &call.os.fs);
-    match fs.inode(ino).kind {
-        _ if fs.is_simpler() && !name.starts_with(b"user.") => {
-            return call.refuse(format!("the extended attribute {}", name.escape_ascii()), Errno::EOPNOTSUPP);
-        }
-        _ if len > LONGEST_VALUE => return Err(Errno::E2BIG.into()),
-        Kind::File(_) | Kind::Folder(_) => {}
-        _ if fs.is_simpler() => return Err(Errno::EPERM.into()),
-        _ => {}
+    let flags = only(flags, libc::XATTR_CREATE | libc::XATTR_REPLACE)?;
+    if len > LONGEST_VALUE {
+        return Err(Errno::E2BIG.into());
     }
     let must_exist = match flags {
         0 => None,
         libc::XATTR_CREATE => Some(false),
         libc::XATTR_REPLACE => Some(true),
         // No attribute meets both demands.
-        _ => Some(!fs.inode(ino).attributes.extended.contains_key(&name)),
+        _ => Some(!call.os.fs.inode(ino).attributes.extended.contains_key(&name)),
     };
     let mut value = vec![0; len as usize];
     call.memory.read(address, &mut value)?;

@@ -40,7 +40,7 @@ pub(super) fn control(call: &mut Call<'_>, request: u32, address: u64) -> Outcom
     let value = match request as _ {
         libc::SIOCGIFINDEX => (interface as i32).to_ne_bytes().into(),
         libc::SIOCGIFFLAGS => (interface.flags() as u16).to_ne_bytes().into(),
-        libc::SIOCGIFMTU => interface.largest_packet(os.config.host.behaviours).to_ne_bytes().into(),
+        libc::SIOCGIFMTU => interface.largest_packet().to_ne_bytes().into(),
         libc::SIOCGIFMETRIC | libc::SIOCGIFTXQLEN => vec![0; 4],
         libc::SIOCGIFHWADDR => [&kind.to_ne_bytes()[..], &hardware].concat(),
         libc::SIOCGIFADDR | libc::SIOCGIFDSTADDR => encode(own.ip),

@@ -33,7 +33,7 @@ pub(super) fn change<T>(
     change: impl FnOnce(&mut FileSystem) -> T,
 ) -> T {
     let fs = &mut call.os.fs;
-    if !is_observed || call.os.config.host.behaviours.faults_hit_logs {
+    if !is_observed {
         return change(fs);
     }
     let faults = replace_disk_faults(&mut fs.disk, Vec::new());
@@ -45,10 +45,7 @@ pub(super) fn change<T>(
 /// An observed file has been written. A full disk counts that as an access that it has met, so the report must say that it has succeeded.
 pub(super) fn note_spared(call: &mut Call<'_>, inode: Ino) {
     let fs = &mut call.os.fs;
-    if !call.os.config.host.behaviours.faults_hit_logs
-        && fs.inode(inode).place == Place::Disk
-        && !fs.disk.has_space()
-    {
+    if fs.inode(inode).place == Place::Disk && !fs.disk.has_space() {
         call.os
             .report
             .tell_once(format!("a log in {}", fs.path_text(fs.inode(inode).parent)), Notice::SparedLog);

@@ -70,9 +70,7 @@ pub(super) fn answer(call: &mut Call<'_>, socket: SocketId, request: &[u8]) -> R
     } else if status != [0; 4] || flags & libc::NLM_F_ACK != 0 {
         answers.push(encode(&(libc::NLMSG_ERROR as u16, [&status[..], header].concat()), libc::NLM_F_CAPPED));
     }
-    if call.os.config.host.behaviours.linux_is_simpler {
-        answers = vec![answers.concat()];
-    }
+
     for answer in answers.iter().filter(|answer| !answer.is_empty()) {
         call.os.files.unix.send(socket, Some(socket), answer, (&[], [0; 3]))?;
     }
@@ -86,7 +84,7 @@ fn dump(call: &Call<'_>, kind: u16, family: i32) -> Result<Vec<Message>, Errno> 
         RTM_GETLINK => Interface::ALL.map(|interface| link(call, interface)).into(),
         RTM_GETADDR => own.map(|own| (RTM_NEWADDR, describe(own))).collect(),
         // The hosts are neighbours, so no route has a gateway.
-        RTM_GETROUTE if family == AF_INET6 || call.os.config.host.behaviours.linux_is_simpler => Vec::new(),
+        RTM_GETROUTE if family == AF_INET6 => Vec::new(),
         RTM_GETROUTE => {
             let own = call.os.network.own_address();
             let subnet = (Ipv4Addr::new(own.octets()[0], 0, 0, 0), 8);
@@ -143,7 +141,7 @@ fn link(call: &Call<'_>, interface: Interface) -> Message {
     let parts = [
         [u32::from(kind) << 16, interface as u32, interface.flags(), 0].map(u32::to_ne_bytes).concat(),
         attribute(libc::IFLA_IFNAME, format!("{}\0", interface.name()).as_bytes()),
-        attribute(libc::IFLA_MTU, &interface.largest_packet(call.os.config.host.behaviours).to_ne_bytes()),
+        attribute(libc::IFLA_MTU, &interface.largest_packet().to_ne_bytes()),
         attribute(libc::IFLA_TXQLEN, &1_000_u32.to_ne_bytes()),
         attribute(libc::IFLA_OPERSTATE, &[UP]),
         attribute(libc::IFLA_ADDRESS, &hardware),

@@ -8,13 +8,11 @@ use crate::interface::Obstacle;
 use crate::proc;
 
 pub(super) fn note(call: &mut Call<'_>, name: Option<Sysno>, errno: Errno) {
-    // A report is an event of the host, which shifts the delays of its later packets.
-    let reports_files = !call.os.config.host.behaviours.linux_is_simpler;
     let report = &mut call.os.report;
     let path = || String::from_utf8_lossy(&call.last_path).into_owned();
     let name = name.map_or("", |name| name.name());
     match (errno, call.last_path.is_empty()) {
-        (Errno::ENOENT, false) if reports_files && let Some(name) = proc::missing(&path()) => {
+        (Errno::ENOENT, false) if let Some(name) = proc::missing(&path()) => {
             report.refuse(format!("the file {name}"));
         }
         (Errno::ENOENT, false) => report.hinder(Obstacle::MissingFile(path())),

@@ -191,7 +191,7 @@ fn open_existing(call: &mut Call<'_>, mut ino: Ino, flags: i32) -> Result<FileId
         &Kind::Proc(entry) => {
             // The C library names another thread by writing this file.
             let is_own_name = matches!(entry, proc::Entry::Text(id, _, "comm") if id == call.process);
-            if !is_own_name || call.os.fs.is_simpler() {
+            if !is_own_name {
                 allowed?;
             }
             if let Some(Destination::Open(file)) = entry.destination(call.os, call.process) {
@@ -289,9 +289,7 @@ fn list(call: &mut Call<'_>, id: FileId, address: u64, size: usize) -> Outcome {
         proc::refresh(call.os, ino);
         let (mut named, fs) = (call.os.fs.list(ino), &call.os.fs);
         // ext4 orders names by a hash. A folder that no program has changed is the same on every disk, and stays sorted.
-        if matches!(&fs.inode(ino).kind, Kind::Folder(it) if it.is_changed)
-            && !call.os.config.host.behaviours.folders_are_sorted
-        {
+        if matches!(&fs.inode(ino).kind, Kind::Folder(it) if it.is_changed) {
             named.sort_by_cached_key(|(name, _)| {
                 name.iter().fold(call.os.boot_id, |hash, &byte| mix(hash, byte.into()))
             });

@@ -85,9 +85,6 @@ pub(super) fn sys_pidfd_open(call: &mut Call<'_>, [pid, flags, ..]: Arguments) -
 }
 
 pub(super) fn sys_prctl(call: &mut Call<'_>, [option, argument, ..]: Arguments) -> Outcome {
-    if call.os.config.host.behaviours.linux_is_simpler && option as i32 == libc::PR_CAPBSET_READ {
-        return Err(Errno::EINVAL.into());
-    }
     control(call, option as i32, argument)
 }
 
@@ -245,7 +242,7 @@ fn control(call: &mut Call<'_>, option: i32, argument: u64) -> Outcome {
         }
         // These only concern what the simulation does not have.
         libc::PR_SET_VMA | libc::PR_SET_PTRACER => {}
-        libc::PR_GET_NO_NEW_PRIVS if !call.os.fs.is_simpler() => {
+        libc::PR_GET_NO_NEW_PRIVS => {
             return Ok(call.own_process().settings.contains_key(&libc::PR_SET_NO_NEW_PRIVS).into());
         }
         _ if SETTINGS.iter().any(|it| it.0 == option) => {

@@ -91,8 +91,6 @@ fn create(call: &mut Call<'_>, family: i32, kind: u64, protocol: i32) -> Outcome
         Object::Unix(socket)
     };
     let object = match (family, kind, protocol) {
-        // This is what a Linux without IPv6 answers. Programs expect it.
-        (AF_INET6, ..) if call.os.config.host.behaviours.lacks_ipv6 => return Err(Errno::EAFNOSUPPORT.into()),
         (AF_INET | AF_INET6, SOCK_STREAM, 0 | libc::IPPROTO_TCP) => {
             Object::Inet(call.os.network.open_tcp(is_ipv6))
         }

@@ -214,7 +214,7 @@ fn get(call: &mut Call<'_>, id: FileId, key: (i32, i32)) -> Result<Option<Vec<u8
         ((IPPROTO_IP, libc::IP_MTU) | (IPPROTO_IPV6, libc::IPV6_MTU), Socket::Inet(socket), _) => {
             let is_local = network.peer_address(socket).ok_or(Errno::ENOTCONN)?.ip().is_loopback();
             let interface = if is_local { Interface::Loopback } else { Interface::Ethernet };
-            integers(&[interface.largest_packet(call.os.config.host.behaviours).min(65_535) as i32])
+            integers(&[interface.largest_packet().min(65_535) as i32])
         }
         ((IPPROTO_TCP, libc::TCP_CONGESTION), ..) => format!("{:\0<16}", "reno").into(),
         ((IPPROTO_TCP, libc::TCP_MAXSEG), Socket::Inet(socket), _)

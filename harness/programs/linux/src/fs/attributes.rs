@@ -100,7 +100,7 @@ impl FileSystem {
             Change::Times(times) if times == [Some(self.now); 2] && !actor.owns(owners) => {
                 return self.allows(ino, libc::W_OK);
             }
-            Change::Extended(..) if self.is_simpler() => return self.allows(ino, libc::W_OK),
+
             // Each kind of name has rules of its own, which `change_extended` checks.
             Change::Extended(..) => true,
             Change::Permissions(_) | Change::Times(_) => actor.owns(owners),

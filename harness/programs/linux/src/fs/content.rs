@@ -163,7 +163,7 @@ impl FileSystem {
     /// Writes as much as fits, and returns its length. On a full disk, that is the rest of the last block.
     pub(crate) fn write_some(&mut self, ino: Ino, offset: u64, new: &[u8]) -> Result<usize, Errno> {
         let room = (offset.next_multiple_of(PAGE) - offset) as usize;
-        let cuts = !self.config.behaviours.full_disk_cuts_no_write && (1..new.len()).contains(&room);
+        let cuts = (1..new.len()).contains(&room);
         match (self.write(ino, offset, new), self.copies(ino)) {
             (Err(Errno::ENOSPC), Ok((Some(id), None))) if cuts && offset == self.len(ino) => {
                 self.disk.fill_last_block(id, &new[..room]);

@@ -73,9 +73,7 @@ impl Attributes {
 
 impl FileSystem {
     pub(crate) fn extended(&self, ino: Ino, name: &[u8]) -> Result<&[u8], Errno> {
-        if !self.is_simpler() {
-            self.check_extended(ino, name, libc::R_OK)?;
-        }
+        self.check_extended(ino, name, libc::R_OK)?;
         self.inode(ino).attributes.extended.get(name).map(Vec::as_slice).ok_or(Errno::ENODATA)
     }
 
@@ -98,9 +96,7 @@ impl FileSystem {
         if name == CAPABILITIES && value.as_ref().is_some_and(|it| FileCapabilities::parse(it).is_none()) {
             return Err(Errno::EINVAL);
         }
-        if !self.is_simpler() {
-            self.check_extended(ino, &name, libc::W_OK)?;
-        }
+        self.check_extended(ino, &name, libc::W_OK)?;
         match (must_exist, self.inode(ino).attributes.extended.contains_key(&name)) {
             (Some(false), true) => Err(Errno::EEXIST),
             (Some(true), false) => Err(Errno::ENODATA),
@@ -109,9 +105,6 @@ impl FileSystem {
     }
 
     fn change_acl(&mut self, ino: Ino, name: Vec<u8>, value: Option<Vec<u8>>) -> Result<(), Errno> {
-        if self.is_simpler() {
-            return Err(Errno::ENODATA);
-        }
         let (acl, inode) = (Acl::parse(value.as_deref().unwrap_or_default())?, self.inode(ino));
         self.check_extended(ino, &name, libc::W_OK)?;
         match acl {
@@ -152,7 +145,7 @@ impl FileSystem {
 
     /// The caller has changed the content of a file, which therefore loses its privileges.
     pub(super) fn remove_privileges(&mut self, ino: Ino) {
-        let keeps_ids = self.is_simpler() || self.actor.has(Capability::KeepSetId);
+        let keeps_ids = self.actor.has(Capability::KeepSetId);
         let attributes = &mut self.inode_mut(ino).attributes;
         let lost = if keeps_ids { 0 } else { attributes.set_id_bits() };
         attributes.permissions &= !lost;
@@ -164,10 +157,7 @@ impl FileSystem {
     /// The credentials with which the caller would run the program in a file, and whether its loader must distrust the environment.
     pub(crate) fn credentials_for(&self, ino: Ino, may_gain: bool) -> Result<(Credentials, bool), Errno> {
         let (attributes, mut credentials) = (&self.inode(ino).attributes, Credentials::clone(&self.actor));
-        if self.is_simpler() {
-            credentials.exec(Privileges::default());
-            return Ok((credentials, false));
-        }
+
         let bits = if may_gain { attributes.set_id_bits() } else { 0 };
         let privileges = Privileges {
             user: (bits & libc::S_ISUID != 0).then_some(attributes.owners.user),

@@ -106,8 +106,7 @@ impl Image {
 
 impl FileSystem {
     fn image(&self) -> Option<Image> {
-        let details = self.config.image_details.clone().filter(|_| !self.is_simpler());
-        Some(Image { files: self.config.image.clone()?, details })
+        Some(Image { files: self.config.image.clone()?, details: self.config.image_details.clone() })
     }
 
     /// The real path of what the image has at an absolute path.
@@ -126,7 +125,7 @@ impl FileSystem {
     pub(super) fn image_has(&self, path: &str) -> bool {
         let (above, name) = path.rsplit_once('/').unwrap_or_default();
         let has_name = |folder: Real| folder.path.join(name).symlink_metadata().is_ok();
-        !self.is_simpler() && self.in_image(above.as_ref()).is_some_and(has_name)
+        self.in_image(above.as_ref()).is_some_and(has_name)
     }
 
     /// The FIFO or the device that an image has at a real path.

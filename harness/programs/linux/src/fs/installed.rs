@@ -312,9 +312,8 @@ impl FileSystem {
         let mut inode = match about.mode() & libc::S_IFMT {
             libc::S_IFDIR => {
                 let below = existing.filter(|(about, _)| about.is_dir()).map(|(_, real)| real);
-                let is_unreadable = real.is_mounted
-                    && !self.is_simpler()
-                    && access(&real.path, AccessFlags::R_OK | AccessFlags::X_OK).is_err();
+                let is_unreadable =
+                    real.is_mounted && access(&real.path, AccessFlags::R_OK | AccessFlags::X_OK).is_err();
                 let real = [real].into_iter().chain(below).collect();
                 self.installed_inode(Kind::Folder(Folder { real, is_unreadable, ..Folder::default() }), 0o755)
             }

@@ -132,10 +132,7 @@ impl FileSystem {
             has_disk: config.has_disk,
             most_used: config.limits.files,
             locks: super::Locks::default(),
-            syncs: super::syncs::Syncs::new(
-                config.syncs_names,
-                config.host.behaviours.any_folder_syncs_names,
-            ),
+            syncs: super::syncs::Syncs::new(config.syncs_names),
             events: super::Events::default(),
         };
         fs.borrow_shared(shared, config.address);
@@ -159,13 +156,10 @@ impl FileSystem {
     }
 
     fn add_folders(&mut self, config: &Config) {
-        let is_layered = !config.host.behaviours.only_data_is_on_disk;
-        let root = if is_layered { Place::Disk } else { Place::ReadOnly };
         // Where an image has a link or a file, neither that folder nor those inside it are built in.
         let mut replaced = Vec::new();
-        for (ino, (path, place)) in (ROOT..).zip([("/", root)].into_iter().chain(FOLDERS)) {
-            let has_layers =
-                ino == ROOT || is_layered && (path.starts_with("/var") || path.starts_with("/run"));
+        for (ino, (path, place)) in (ROOT..).zip([("/", Place::Disk)].into_iter().chain(FOLDERS)) {
+            let has_layers = ino == ROOT || path.starts_with("/var") || path.starts_with("/run");
             let layers = config.layers.iter().filter(|_| has_layers).map(|layer| layer.join(&path[1..]));
             let layers = layers.filter(|path| path.is_dir()).map(Real::mounted);
             let real = layers
@@ -207,16 +201,7 @@ impl FileSystem {
             proc::fixed_files(config).into_iter().map(|(path, content)| (path, text(content), 0o444)),
         );
         files.extend(proc::changing_files().map(|(path, entry)| (path.to_owned(), Kind::Proc(entry), 0o444)));
-        if !config.host.behaviours.logs_only_output {
-            files.push(("/dev/log".to_owned(), Kind::Socket, 0o666));
-        }
-        if config.host.behaviours.linux_is_simpler {
-            files.retain(|(path, ..)| crate::simpler::keeps_file(path));
-            files.extend(
-                crate::simpler::SETTINGS
-                    .map(|(path, content)| (path.to_owned(), text(content.into()), 0o644)),
-            );
-        }
+        files.push(("/dev/log".to_owned(), Kind::Socket, 0o666));
         for (path, kind, permissions) in files {
             if config.host.image.is_some() && OF_IMAGES.contains(&&path[..])
                 || UNLESS_IN_IMAGE.contains(&&path[..]) && self.image_has(&path)

@@ -28,20 +28,16 @@ pub(super) struct Syncs {
     /// The files that programs can change through mappings.
     mapped: BTreeSet<Ino>,
     has_unsynced_names: bool,
-    /// The folders that have changed since all names were durable. `None` if the sync of every folder covers all names.
-    changed_folders: Option<BTreeSet<Ino>>,
+    /// The folders that have changed since all names were durable.
+    changed_folders: BTreeSet<Ino>,
     next_commit: Option<Nanos>,
     commits: u32,
     files_cover_names: bool,
 }
 
 impl Syncs {
-    pub(super) fn new(files_cover_names: bool, any_folder_syncs: bool) -> Syncs {
-        Syncs {
-            files_cover_names,
-            changed_folders: (!any_folder_syncs).then(BTreeSet::new),
-            ..Syncs::default()
-        }
+    pub(super) fn new(files_cover_names: bool) -> Syncs {
+        Syncs { files_cover_names, ..Syncs::default() }
     }
 }
 
@@ -75,9 +71,8 @@ impl FileSystem {
     }
 
     pub(super) fn mark_names_unsynced(&mut self, changed: impl Iterator<Item = Ino>) {
-        if let Some(folders) = &mut self.syncs.changed_folders {
-            folders.extend(changed.filter(|ino| self.inodes.get(*ino).is_some_and(Inode::is_folder)));
-        }
+        let folders = changed.filter(|ino| self.inodes.get(*ino).is_some_and(Inode::is_folder));
+        self.syncs.changed_folders.extend(folders);
         self.syncs.has_unsynced_names = true;
         self.events.disk_changed = true;
     }
@@ -145,7 +140,7 @@ impl FileSystem {
         }
         let has_names = self.inodes.get(ino).is_some_and(|it| it.place == Place::Disk && it.is_folder());
         // As in ext4, the sync of a folder that has not changed does nothing.
-        if has_names && self.syncs.changed_folders.as_ref().is_some_and(|folders| !folders.contains(&ino)) {
+        if has_names && !self.syncs.changed_folders.contains(&ino) {
             return Ok(None);
         }
         Ok(if has_names { Some(self.begin_names_sync(true)) } else { self.begin_file_sync(ino, scope, true) })
@@ -195,7 +190,7 @@ impl FileSystem {
         if result.is_ok() {
             let Syncs { running: others, has_unsynced_names, changed_folders, .. } = &mut self.syncs;
             if running.file.is_none() && !*has_unsynced_names && others.values().all(|it| it.file.is_some()) {
-                changed_folders.iter_mut().for_each(BTreeSet::clear);
+                changed_folders.clear();
             }
             return self.syncs.synced.extend(running.file.zip(running.attributes));
         }
@@ -214,14 +209,6 @@ impl FileSystem {
             if self.inodes.get(ino).is_some_and(|inode| inode.links > 0) {
                 self.record_synced(ino, &attributes);
             }
-        }
-    }
-
-    /// A crash has aborted the syncs in progress. Their changes are still unsynced.
-    pub(crate) fn abort_syncs(&mut self) {
-        for running in std::mem::take(&mut self.syncs.running).into_values() {
-            self.syncs.unsynced.extend(running.file);
-            self.syncs.has_unsynced_names |= running.file.is_none();
         }
     }
 

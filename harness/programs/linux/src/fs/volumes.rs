@@ -55,8 +55,7 @@ impl FileSystem {
         let path = [&self.path_of(folder)[..], b"/", name].concat();
         let hidden = self.in_real_folder(OsStr::from_bytes(&path)).and_then(|it| it.symlink_metadata().ok());
         let is_folder = volume.from.as_ref().is_none_or(|real| real.is_dir());
-        !self.is_simpler()
-            && self.volume_of(folder) == ROOT
+        self.volume_of(folder) == ROOT
             && hidden.is_some_and(|it| !it.is_symlink() && it.is_dir() != is_folder)
     }
 
@@ -198,7 +197,6 @@ impl FileSystem {
     pub(super) fn note_refusal(&mut self, (folder, name): (Ino, &[u8]), errno: Errno) {
         if matches!(errno, Errno::EACCES | Errno::EROFS)
             && self.config.image.is_some()
-            && !self.is_simpler()
             && ![name, &self.inode(folder).name].contains(&&b"__pycache__"[..])
             && let Some(mount) = self.mount_of(folder)
         {

@@ -104,7 +104,7 @@ impl Connection {
                 capacity: options.value(options::RECEIVE_BUFFER) as u64,
                 ..Receiver::default()
             },
-            pacing: Pacing::new(wire.behaviours.tcp_is_prompt, wire.is_local(remote.ip()), options),
+            pacing: Pacing::new(wire.is_local(remote.ip()), options),
             timer: Timer {
                 timed: Some((0, wire.now)),
                 watched: (wire.watches_peers && !wire.is_local(remote.ip())).then_some(0),

@@ -6,8 +6,6 @@ use std::collections::VecDeque;
 use std::net::{IpAddr, Ipv4Addr, Ipv6Addr, SocketAddr};
 use std::sync::Arc;
 
-use stormglass_core::behaviours::Behaviours;
-
 use super::bridge::Port;
 use super::neighbours::Neighbours;
 use super::packet::{Body, Header, Packet};
@@ -51,7 +49,7 @@ pub(super) struct Wire {
     pub(super) port: Port,
     pub(super) sysctls: Sysctls,
     pub(super) addresses: Vec<InterfaceAddress>,
-    pub(super) behaviours: Behaviours,
+
     pub(super) now: Nanos,
     pub(super) outgoing: Vec<(Ipv4Addr, Packet)>,
     /// Packets to the host itself. They arrive before the call that has sent them returns.
@@ -83,10 +81,10 @@ impl Interface {
         (own | libc::IFF_UP | libc::IFF_RUNNING | libc::IFF_LOWER_UP) as u32
     }
 
-    pub(crate) const fn largest_packet(self, behaviours: Behaviours) -> u32 {
+    pub(crate) const fn largest_packet(self) -> u32 {
         match self {
             Interface::Loopback => 65_536,
-            Interface::Ethernet if behaviours.tcp_is_prompt => 9_000,
+
             Interface::Ethernet => 1_500,
         }
     }
@@ -124,16 +122,14 @@ impl InterfaceAddress {
 }
 
 impl Wire {
-    pub(super) fn new(address: Ipv4Addr, neighbourhood: &Neighbourhood, behaviours: Behaviours) -> Wire {
-        let bridge = neighbourhood.bridge.clone().filter(|_| !behaviours.containers_are_services);
+    pub(super) fn new(address: Ipv4Addr, neighbourhood: &Neighbourhood) -> Wire {
         let mut wire = Wire {
             address,
             current: address,
             further: neighbourhood.addresses.clone(),
-            port: Port::new(address, bridge),
+            port: Port::new(address, neighbourhood.bridge.clone()),
             sysctls: neighbourhood.sysctls,
             addresses: Vec::new(),
-            behaviours,
             now: 0,
             outgoing: Vec::new(),
             local: VecDeque::new(),
@@ -154,10 +150,9 @@ impl Wire {
         ];
         self.addresses
             .extend(self.further.iter().map(|&ip| InterfaceAddress::new(Interface::Ethernet, ip, 24)));
-        if !self.behaviours.lacks_ipv6 {
-            self.addresses.push(InterfaceAddress::new(Interface::Loopback, Ipv6Addr::LOCALHOST, 128));
-            self.addresses.push(InterfaceAddress::new(Interface::Ethernet, ipv6_of(self.address), 64));
-        }
+
+        self.addresses.push(InterfaceAddress::new(Interface::Loopback, Ipv6Addr::LOCALHOST, 128));
+        self.addresses.push(InterfaceAddress::new(Interface::Ethernet, ipv6_of(self.address), 64));
     }
 
     pub(super) fn is_local(&self, ip: IpAddr) -> bool {

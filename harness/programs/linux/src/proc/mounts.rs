@@ -67,9 +67,7 @@ fn mounts(os: &Os) -> Vec<Mount> {
             size,
         }
     }));
-    if os.fs.is_simpler() {
-        return all;
-    }
+
     all.retain(|it| os.config.host.image.is_none() || !OF_IMAGES.contains(&&it.path[..]));
     for (number, (path, volume)) in (FIRST_VOLUME..).zip(os.fs.volumes()) {
         if path == "/" {

@@ -51,8 +51,8 @@ pub(super) fn text(os: &Os, id: Id, thread: Id, file: &str) -> Option<Vec<u8>> {
         "uid_map" | "gid_map" => "         0          0 4294967295\n".to_owned(),
         "io" => "rchar: 0\nwchar: 0\nsyscr: 0\nsyscw: 0\nread_bytes: 0\nwrite_bytes: 0\ncancelled_write_bytes: 0\n".to_owned(),
         "limits" => limits(process),
-        "maps" => maps(os, memory).collect(),
-        "smaps" => maps(os, memory).map(|line| line + &usage(0)).collect(),
+        "maps" => maps( memory).collect(),
+        "smaps" => maps( memory).map(|line| line + &usage(0)).collect(),
         "smaps_rollup" => format!("00400000-7ffffffff000 ---p 00000000 00:00 0 [rollup]\n{}", usage(RESIDENT)),
         "mounts" | "mountinfo" => mounts::text(os, file == "mountinfo"),
         "statm" => format!("{pages} {pages} 0 0 0 {pages} 0\n"),
@@ -137,12 +137,11 @@ fn command_line(program: &Program, memory: Memory) -> Option<Vec<u8>> {
 
 /// The lines of `maps`, without the real files. Whether Linux merges equal neighbours differs between a process and its copy, so they are
 /// always merged.
-fn maps(os: &Os, memory: Memory) -> impl Iterator<Item = String> {
+fn maps(memory: Memory) -> impl Iterator<Item = String> {
     let mut mappings = memory.mappings();
     mappings.dedup_by(|next, last| {
         let kind = |it: &Mapping| (it.rights, it.is_shared, it.inode, it.name.clone());
-        let continues = !os.config.host.behaviours.maps_are_not_merged
-            && (last.addresses.end, kind(last)) == (next.addresses.start, kind(next))
+        let continues = (last.addresses.end, kind(last)) == (next.addresses.start, kind(next))
             && (last.inode == 0 || last.offset + last.size() == next.offset);
         last.addresses.end = if continues { next.addresses.end } else { last.addresses.end };
         continues

@@ -123,10 +123,10 @@ pub(crate) fn missing(path: &str) -> Option<String> {
 
 pub(crate) fn fixed_files(config: &Config) -> Vec<(String, String)> {
     let constant = CONSTANT.lines().filter_map(|line| line.split_once(' '));
-    let lacks = |path: &str| config.host.behaviours.lacks_ipv6 && path.contains("/ipv6/");
+
     let settings = Sysctl::all().map(|it| (it.path(), config.host.neighbourhood.sysctls.text(it)));
     let all = constant.map(|(path, line)| (path.to_owned(), format!("{line}\n"))).chain(settings);
-    let mut files = Vec::from_iter(all.filter(|it| !lacks(&it.0)));
+    let mut files = Vec::from_iter(all);
     let mut add =
         |path: &str, line: &dyn std::fmt::Display| files.push((path.to_owned(), format!("{line}\n")));
     let cores = if config.cores == 1 { "0".to_owned() } else { format!("0-{}", config.cores - 1) };
@@ -145,7 +145,7 @@ pub(crate) fn fixed_files(config: &Config) -> Vec<(String, String)> {
         add(&format!("{folder}/address"), &hardware.map(|byte| format!("{byte:02x}")).join(":"));
         add(&format!("{folder}/flags"), &format!("{:#x}", interface.flags() & 0xffff));
         add(&format!("{folder}/ifindex"), &(interface as u32));
-        add(&format!("{folder}/mtu"), &interface.largest_packet(config.host.behaviours));
+        add(&format!("{folder}/mtu"), &interface.largest_packet());
         add(&format!("{folder}/operstate"), &"up");
         add(&format!("{folder}/type"), &kind);
     }

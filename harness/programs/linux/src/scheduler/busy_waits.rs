@@ -79,7 +79,7 @@ pub(super) fn prepare(os: &mut Os, id: Id) -> Result<Option<Stop>, Failure> {
 
 /// Whether an endless turn would be interrupted in another attempt of the run.
 pub(super) fn can_interrupt(os: &Os, id: Id) -> bool {
-    !os.config.host.behaviours.busy_waits_keep_turn && TurnId::of(os, id).can_be_added()
+    TurnId::of(os, id).can_be_added()
 }
 
 /// The turn of a thread has reached the limit on computing. Asks for another attempt if anything could end its loop.

@@ -57,7 +57,7 @@ pub(crate) fn note_turn(os: &mut Os, id: Id, turn: Turn) {
         Turn::Paused => (polling.in_vain, polling.ticks) = (polling.in_vain + PAUSED_WEIGHT, 0),
     }
     let rest = ((polling.in_vain - PATIENCE) / TURNS_PER_MICROSECOND * MICROSECOND).min(LONGEST_REST);
-    if rest > 0 && !os.config.host.behaviours.linux_is_simpler {
+    if rest > 0 {
         thread.state = State::Resting(os.clock.after(rest));
         super::charge(os, id, rest);
     }

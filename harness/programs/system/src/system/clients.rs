@@ -113,7 +113,7 @@ impl AnyClient {
             if !std::mem::replace(&mut self.has_begun, true) {
                 cx.emit(Event::Began);
                 let launch = self.member.settings.client.as_ref().and_then(|client| client.launch());
-                if launch.is_some() && self.held.is_none() && !cx.behaviours().clients_start_late {
+                if launch.is_some() && self.held.is_none() {
                     self.pass(Stimulus::Start, cx);
                 }
             }
@@ -150,9 +150,7 @@ impl AnyClient {
             Kind::Program(launch) if launch.is_test() => Driver::Closure(Box::default()),
             Kind::Program(_) => Driver::Program(Box::default()),
             Kind::Maelstrom => Driver::Maelstrom(Box::default()),
-            Kind::BuiltIn(settings) => {
-                Driver::BuiltIn(Box::new(BuiltIn::new(settings, member, cx.behaviours())))
-            }
+            Kind::BuiltIn(settings) => Driver::BuiltIn(Box::new(BuiltIn::new(settings, member))),
         });
         match (driver, &settings.kind) {
             (Driver::Program(program), Kind::Program(launch)) => program.step(stimulus, launch, member, cx),
@@ -176,7 +174,7 @@ impl<S: HostSystem> Client<S> for AnyClient {
         }
         let Member { settings, layout, address, .. } = &self.member;
         if settings.has_users_on(*address, &layout.cluster) {
-            self.users = Some(Box::new(Users::new(&self.member, cx.behaviours())));
+            self.users = Some(Box::new(Users::new(&self.member)));
             if settings.stack.as_ref().is_some_and(|stack| stack.rehearsed.is_none()) {
                 self.pass(Stimulus::Start, cx);
             }

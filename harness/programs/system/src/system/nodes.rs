@@ -279,7 +279,7 @@ impl<S: HostSystem> Node<S> for ProgramNode {
         self.host.recall_earlier_starts(&self.member, cx);
         self.join(cx);
         (self.service.exits, self.service.restarts, self.service.backoff) = Default::default();
-        self.service.is_first_start = cx.elapsed() == Time::ZERO && !cx.behaviours().retries_failed_start;
+        self.service.is_first_start = cx.elapsed() == Time::ZERO;
         self.warn_of_missing_policy(cx);
         self.proceed(Action::Boot, cx);
         self.plan_changes(cx);
@@ -360,14 +360,9 @@ impl<S: HostSystem> Node<S> for ProgramNode {
             self.service.stage = Stage::Killed;
         }
         self.host.note_fault(&event);
-        let aborts_syncs = cx.behaviours().kill_aborts_syncs;
+
         self.step(cx, |input| match event {
-            HostEvent::Killed => {
-                input.machine.kill(None, input.host);
-                if aborts_syncs {
-                    input.machine.abort_syncs();
-                }
-            }
+            HostEvent::Killed => input.machine.kill(None, input.host),
             HostEvent::ShortIo { short, interrupted } => input.machine.set_short_io(short, interrupted),
             HostEvent::Preempt(fault) => input.machine.set_preemption(fault, input.host),
             HostEvent::Paused => input.machine.set_paused(true),

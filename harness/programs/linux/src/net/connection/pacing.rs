@@ -3,9 +3,9 @@
 use crate::clock::{MILLISECOND, Nanos};
 use crate::net::options::{self, Options};
 
-/// The bytes of one segment on Ethernet, in a jumbo frame, and on the loopback interface.
+/// The bytes of one segment on Ethernet and on the loopback interface.
 const ETHERNET: usize = 1_448;
-const JUMBO: usize = 8_960;
+
 const LOOPBACK: usize = 65_483;
 /// From this many waiting bytes on, several segments travel as one, as network cards join them.
 const BULK: (usize, usize) = (32 << 10, 8);
@@ -15,8 +15,7 @@ const DELAY: Nanos = 40 * MILLISECOND;
 #[derive(Clone, Debug)]
 pub(in crate::net) struct Pacing {
     pub(in crate::net) segment: usize,
-    /// Whether anything ever waits.
-    waits: bool,
+
     has_no_delay: bool,
     is_corked: bool,
     /// Whether the last write has announced more bytes.
@@ -31,16 +30,10 @@ pub(in crate::net) struct Pacing {
 }
 
 impl Pacing {
-    pub(super) fn new(is_prompt: bool, is_local: bool, options: &Options) -> Pacing {
+    pub(super) fn new(is_local: bool, options: &Options) -> Pacing {
         let mut pacing = Pacing {
-            segment: if is_prompt {
-                JUMBO
-            } else if is_local {
-                LOOPBACK
-            } else {
-                ETHERNET
-            },
-            waits: !is_prompt,
+            segment: if is_local { LOOPBACK } else { ETHERNET },
+
             has_no_delay: false,
             is_corked: false,
             expects_more: false,
@@ -66,7 +59,7 @@ impl Pacing {
     /// Whether the last `len` written bytes must wait: for more of them, or for the acknowledgement of the last small segment.
     pub(super) const fn holds(&self, len: usize, acknowledged: u64) -> bool {
         let is_nagled = !self.has_no_delay && self.small_end > acknowledged;
-        self.waits && len < self.segment && (self.is_corked || self.expects_more || is_nagled)
+        len < self.segment && (self.is_corked || self.expects_more || is_nagled)
     }
 
     /// This end has sent `len` bytes up to a position.
@@ -79,8 +72,7 @@ impl Pacing {
     pub(super) fn delays(&mut self, len: usize, now: Nanos) -> bool {
         let (due, earlier) = self.delayed.unwrap_or((now + DELAY, 0));
         self.last_arrival = Some(now);
-        self.delayed =
-            (self.waits && self.is_interactive && earlier + len <= ETHERNET).then_some((due, earlier + len));
+        self.delayed = (self.is_interactive && earlier + len <= ETHERNET).then_some((due, earlier + len));
         self.delayed.is_some()
     }
 

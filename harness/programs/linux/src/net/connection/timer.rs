@@ -145,7 +145,7 @@ impl Connection {
     }
 
     fn gives_up(&self, options: &Options, wire: &Wire) -> bool {
-        let (retries, is_counted) = (self.timer.retries, wire.behaviours.tcp_ignores_sysctls);
+        let retries = self.timer.retries;
         let most = match self.phase {
             Phase::Connecting => wire.sysctls.value(options, options::SYN_COUNT),
             Phase::Accepting(_) => options.value(options::SYN_COUNT),
@@ -153,9 +153,7 @@ impl Connection {
         };
         match self.user_deadline(options) {
             Some(deadline) if deadline <= wire.now => true,
-            _ if is_counted || !self.is_open() || self.sender.sent == self.sender.acknowledged => {
-                retries >= most
-            }
+            _ if !self.is_open() || self.sender.sent == self.sender.acknowledged => retries >= most,
             // The timeout of the program takes the place of the setting, also if it is longer.
             Some(_) => false,
             // Linux waits as long as this many retries would take on the fastest link.
@@ -172,7 +170,7 @@ impl Connection {
     fn is_unreachable(&self, wire: &Wire) -> bool {
         let host = wire.host_with(self.remote.ip()).filter(|_| !wire.is_local(self.remote.ip()));
         let Some(host) = host.filter(|&host| !wire.is_separate_from(host)) else { return false };
-        let asks = !wire.behaviours.neighbours_always_answer && self.id & 2 == 0 || wire.is_vacant(host);
+        let asks = self.id & 2 == 0 || wire.is_vacant(host);
         asks && wire.neighbours.is_silent(host, wire.now)
     }
 

@@ -12,7 +12,6 @@
 //! else, also status 1 without output, makes the run undecided.
 
 use serde_json::{Value, json};
-use stormglass_core::behaviours::Behaviours;
 use stormglass_core::history::Outcome;
 use stormglass_core::id::NodeId;
 use stormglass_core::time::Duration;
@@ -77,10 +76,10 @@ fn execute(
         .clients()
         .next()
         .map_or(run.cluster.nodes().first().copied().unwrap_or(NodeId(1)).into(), Into::into);
-    let (member, behaviours) = (Member::new(run.system.settings(), host, run.cluster), Behaviours::default());
-    let mut sandbox = Sandbox::boot(launch.config(&member, behaviours), run.system.settings().date(), 0)
-        .map_err(Stuck::Failed)?;
-    for file in launch.files_for(&member, behaviours) {
+    let member = Member::new(run.system.settings(), host, run.cluster);
+    let mut sandbox =
+        Sandbox::boot(launch.config(&member), run.system.settings().date(), 0).map_err(Stuck::Failed)?;
+    for file in launch.files_for(&member) {
         _ = sandbox
             .with(|machine, host| machine.write_file_with(&file.path, &file.bytes, file.permissions, host));
     }

@@ -5,7 +5,6 @@
 
 use std::net::SocketAddrV4;
 
-use stormglass_core::behaviours::Behaviours;
 use stormglass_core::history::Outcome;
 use stormglass_core::id::NodeId;
 use stormglass_core::op::kv::{KvOp, KvRet};
@@ -91,7 +90,7 @@ struct Surroundings<'s> {
 }
 
 impl BuiltIn {
-    pub(super) fn new(settings: &BuiltInSettings, member: &Member, behaviours: Behaviours) -> BuiltIn {
+    pub(super) fn new(settings: &BuiltInSettings, member: &Member) -> BuiltIn {
         let cluster = &member.layout.cluster;
         let nodes = settings.to.map_or(cluster.nodes(), |group| member.layout.nodes_of(group));
         let is_near = |node: &NodeId| {
@@ -106,7 +105,7 @@ impl BuiltIn {
             None => (near.into_iter().chain(far).map(server).collect(), current),
         };
         BuiltIn {
-            network: Network::among(ip_of(member.address), &member.neighbourhood(), behaviours),
+            network: Network::among(ip_of(member.address), &member.neighbourhood()),
             servers,
             current,
             connection: None,

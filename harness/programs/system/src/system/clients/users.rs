@@ -14,7 +14,6 @@ mod visits;
 
 use std::net::SocketAddrV4;
 
-use stormglass_core::behaviours::Behaviours;
 use stormglass_core::history::Outcome;
 use stormglass_core::time::{Duration, Time};
 use stormglass_linux::net::Network;
@@ -73,8 +72,8 @@ pub(crate) enum Errand {
 }
 
 impl Users {
-    pub(super) fn new(member: &Member, behaviours: Behaviours) -> Users {
-        let network = Network::among(ip_of(member.address), &member.neighbourhood(), behaviours);
+    pub(super) fn new(member: &Member) -> Users {
+        let network = Network::among(ip_of(member.address), &member.neighbourhood());
         let (traffic, markers, visits, recovery, findings, errand) = Default::default();
         Users { network, traffic, markers, visits, repeats_suite: false, recovery, findings, errand }
     }

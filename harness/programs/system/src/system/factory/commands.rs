@@ -2,7 +2,6 @@
 
 use std::sync::Arc;
 
-use stormglass_core::behaviours::Behaviours;
 use stormglass_core::cluster::Cluster;
 use stormglass_plan::problem::Problem;
 
@@ -22,9 +21,9 @@ pub(crate) fn find(settings: &Arc<SystemSettings>, cluster: &Cluster) -> Result<
         let (member, launch) =
             (Member::new(settings, layout.nodes_of(index)[0].into(), cluster), group.launch());
         let wrong = |why: String| Problem::new(format!("params.{}", launch.table), why);
-        let mut sandbox = Sandbox::boot(launch.config(&member, Behaviours::default()), settings.date(), 0)
-            .map_err(|it| wrong(it.message))?;
-        for file in launch.files_for(&member, Behaviours::default()) {
+        let mut sandbox =
+            Sandbox::boot(launch.config(&member), settings.date(), 0).map_err(|it| wrong(it.message))?;
+        for file in launch.files_for(&member) {
             _ = sandbox.with(|machine, host| {
                 machine.write_file_with(&file.path, &file.bytes, file.permissions, host)
             });

@@ -1,6 +1,5 @@
 //! Turns the settings of a program into the machine, the files and the commands of one host.
 
-use stormglass_core::behaviours::Behaviours;
 use stormglass_core::random::{CausalId, Draws, Purpose};
 use stormglass_linux::{Command, Config};
 
@@ -12,14 +11,14 @@ use crate::system::settings::layout::ip_of;
 use crate::system::settings::maelstrom::Maelstrom;
 use crate::system::settings::{script, sdk};
 use crate::system::software::lookup::PROJECT;
-use crate::system::software::packages::CONFIGURED;
+
 use crate::system::workloads::commands;
 
 const USUAL_LOGS: &str = "/var/log";
 
 impl Launch {
     /// The settings of the machine of a node or client.
-    pub(crate) fn config(&self, member: &Member, behaviours: Behaviours) -> Config {
+    pub(crate) fn config(&self, member: &Member) -> Config {
         let mut config = Config::new(&member.own_hostname(), ip_of(member.address));
         config.hosts = member.layout.hosts();
         config.cores = self.cores;
@@ -32,12 +31,11 @@ impl Launch {
             .then(|| self.mounts.real(PROJECT))
             .filter(|it| !stormglass_linux::is_visible(it) && it.iter().count() > 2);
         config.mounts.extend(package.map(|real| (real.display().to_string(), real)));
-        config.layers = self.mounts.layers.folders_for(behaviours);
+        config.layers = self.mounts.layers.folders().to_vec();
         config.limits = self.limits;
         config.traces_calls = tracing::enabled!(target: "calls", tracing::Level::TRACE);
         let host = &mut config.host;
-        (host.behaviours, host.user, host.orders_replacements) =
-            (behaviours, self.user.clone(), self.is_ext4);
+        (host.user, host.orders_replacements) = (self.user.clone(), self.is_ext4);
         (host.neighbourhood, host.date) = (member.neighbourhood(), member.settings.date());
         host.has_channel = member.runs_script() || self.is_test();
         // Clients are known by their order, so they must agree on it even if a hash table decides it.
@@ -45,13 +43,8 @@ impl Launch {
         host.first_draws = is_client.then(|| Draws::new(CausalId::from_u64(0), Purpose::Node));
         host.listings = member.settings.listings.clone();
         host.logs = self.logs.iter().map(|(_, template)| template.text(member)).collect();
-        host.logs.extend((!behaviours.logs_only_output).then(|| USUAL_LOGS.to_owned()));
-        if behaviours.only_data_is_on_disk {
-            host.user.is_privileged = false;
-            config.layers.retain(|layer| !layer.ends_with(CONFIGURED));
-        } else {
-            self.accounts.of(behaviours).apply(host);
-        }
+        host.logs.push(USUAL_LOGS.to_owned());
+        self.accounts.apply(host);
         if self.has_assertions {
             host.assertion_files =
                 sdk::file_patterns(&|name| self.env.get(name).map(|value| value.text(member)));
@@ -61,13 +54,10 @@ impl Launch {
     }
 
     /// The files that a node or client gets, with its accounts.
-    pub(crate) fn files_for(&self, member: &Member, behaviours: Behaviours) -> Vec<HostFile> {
-        let is_needed = |path: &str| {
-            self.container.image.is_none()
-                && !behaviours.only_data_is_on_disk
-                && self.files.iter().all(|file| file.path != path)
-        };
-        let accounts = self.accounts.of(behaviours).files().into_iter().filter(|(path, _)| is_needed(path));
+    pub(crate) fn files_for(&self, member: &Member) -> Vec<HostFile> {
+        let is_needed =
+            |path: &str| self.container.image.is_none() && self.files.iter().all(|file| file.path != path);
+        let accounts = self.accounts.files().into_iter().filter(|(path, _)| is_needed(path));
         let accounts = accounts.map(|(path, text)| HostFile {
             path: path.to_owned(),
             bytes: text.into(),

@@ -2,7 +2,6 @@
 //!
 //! The type of a [`Context`] names the whole system. Hosts use it through a trait, so that they do not depend on the layers above them.
 
-use stormglass_core::behaviours::Behaviours;
 use stormglass_core::commons::Commons;
 use stormglass_core::context::Context;
 use stormglass_core::disk::Disk;
@@ -29,7 +28,7 @@ pub(crate) type Cx<'a> = dyn StepContext + 'a;
 pub(crate) trait StepContext {
     fn wall_clock(&self) -> Time;
     fn elapsed(&self) -> Time;
-    fn behaviours(&self) -> Behaviours;
+
     fn rng(&mut self) -> &mut Draws;
     fn commons(&mut self) -> &mut Commons;
     fn inside(&mut self) -> Option<&mut Inside>;
@@ -62,10 +61,6 @@ impl<S: HostSystem> StepContext for Context<'_, S> {
 
     fn elapsed(&self) -> Time {
         Context::elapsed(self)
-    }
-
-    fn behaviours(&self) -> Behaviours {
-        Context::behaviours(self)
     }
 
     fn rng(&mut self) -> &mut Draws {

@@ -7,7 +7,6 @@ use std::collections::BTreeMap;
 use std::io;
 use std::net::Ipv4Addr;
 
-use stormglass_core::behaviours::Behaviours;
 use stormglass_core::clock::EPOCH;
 use stormglass_core::commons::Noticed;
 use stormglass_core::id::Address;
@@ -32,7 +31,7 @@ use super::{assertions, prepared, triggers};
 use crate::system::output::evidence::{Cures, Evidence, Log};
 use crate::system::output::text::printable;
 use crate::system::settings::command_line::CommandLine;
-use crate::system::settings::launch::{Launch, NO_BYTECODE};
+use crate::system::settings::launch::Launch;
 use crate::system::settings::layout::ip_of;
 
 /// What the node or client must know of its processes.
@@ -133,7 +132,6 @@ pub(crate) struct Input<'i, 'h> {
     pub(crate) host: &'i mut Host<'h>,
     member: &'i Member,
     launch: &'i Launch,
-    pub(crate) behaviours: Behaviours,
 }
 
 impl Input<'_, '_> {
@@ -149,9 +147,7 @@ impl Input<'_, '_> {
     ) -> Result<Job, String> {
         let mut command = self.launch.command_for(line, self.member);
         command.environment.extend(variable);
-        if self.behaviours.linux_is_simpler && !self.launch.sets_no_bytecode {
-            command.environment.retain(|(name, _)| name != NO_BYTECODE);
-        }
+
         let spawned = self.machine.spawn(&command, self.host);
         spawned
             .map_err(|failure| format!("`{}` cannot start: {}", line.name, with_cure(&failure, self.launch)))
@@ -159,13 +155,13 @@ impl Input<'_, '_> {
 
     /// Writes the files that `prepare` has left. The inner error is one of the disk.
     pub(crate) fn restore_prepared(&mut self) -> Result<Result<(), (String, io::Error)>, String> {
-        let restored = prepared::restore(self.member, self.launch, self.behaviours, self.machine, self.host)?;
+        let restored = prepared::restore(self.member, self.launch, self.machine, self.host)?;
         Ok(restored.map_err(|error| ("the files of prepare".to_owned(), error)))
     }
 
     /// Writes those files of the scenario that lie there. An error comes with the path of its file.
     pub(crate) fn write_files(&mut self, storage: Storage) -> Result<(), (String, io::Error)> {
-        for file in self.launch.files_for(self.member, self.behaviours) {
+        for file in self.launch.files_for(self.member) {
             if self.machine.is_on_disk(&file.path) == (storage == Storage::Disk) {
                 let written =
                     self.machine.write_file_with(&file.path, &file.bytes, file.permissions, self.host);
@@ -195,7 +191,7 @@ impl HostDriver {
         if self.has_failed {
             return Vec::new();
         }
-        let (elapsed, draws, behaviours) = (cx.elapsed(), cx.rng().clone(), cx.behaviours());
+        let (elapsed, draws) = (cx.elapsed(), cx.rng().clone());
         let wall = Time::from_nanos(
             (cx.wall_clock().as_nanos() + member.settings.date().as_nanos()).saturating_sub(EPOCH.as_nanos()),
         );
@@ -206,8 +202,7 @@ impl HostDriver {
             launch.container.has_shared_volumes().then(|| std::mem::take(&mut ClusterState::of(cx).files));
         let has_shared = shared.is_some();
         let reached = (self.machine.is_none() && launch.has_coverage).then(|| cx.inside().cloned()).flatten();
-        let running =
-            member.is_on_bridge(behaviours).then(|| ClusterState::directory(member, cx).running().clone());
+        let running = member.is_on_bridge().then(|| ClusterState::directory(member, cx).running().clone());
         self.is_container = running.is_some();
         let step = cx.change_disk(|disk| {
             let host = &mut Host { elapsed, wall, draws, disk };
@@ -218,13 +213,13 @@ impl HostDriver {
                     machine
                 }
                 empty => {
-                    let mut config = launch.config(member, behaviours);
+                    let mut config = launch.config(member);
                     config.host.reached = reached;
                     let booted = Machine::boot_with(config, host, shared.unwrap_or_default());
                     empty.insert(booted.map_err(|failure| with_cure(&failure, launch))?)
                 }
             };
-            if boots && !behaviours.containers_are_services {
+            if boots {
                 self.faults
                     .short_io
                     .into_iter()
@@ -242,7 +237,7 @@ impl HostDriver {
                     detach(machine, elapsed);
                 }
             }
-            let input = &mut Input { machine, host, member, launch, behaviours };
+            let input = &mut Input { machine, host, member, launch };
             if boots {
                 input.write_files(Storage::Installed).map_err(not_written)?;
             }

@@ -4,7 +4,6 @@ use std::collections::BTreeSet;
 use std::net::Ipv4Addr;
 use std::sync::{Arc, Mutex, PoisonError};
 
-use stormglass_core::behaviours::Behaviours;
 use stormglass_core::cluster::Cluster;
 use stormglass_core::id::Address;
 use stormglass_linux::net::{Bridge, Container, ContainerId, Neighbourhood};
@@ -95,9 +94,8 @@ impl Member {
     }
 
     /// Whether this host is a container that joins and leaves its networks.
-    pub(crate) fn is_on_bridge(&self, behaviours: Behaviours) -> bool {
-        !behaviours.containers_are_services
-            && self.place(self.address).is_some_and(|(group, _)| has_image(group))
+    pub(crate) fn is_on_bridge(&self) -> bool {
+        self.place(self.address).is_some_and(|(group, _)| has_image(group))
     }
 
     /// What this host knows of the others.

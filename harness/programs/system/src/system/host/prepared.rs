@@ -3,7 +3,6 @@
 use std::collections::BTreeMap;
 use std::sync::{Arc, Mutex, OnceLock, PoisonError};
 
-use stormglass_core::behaviours::Behaviours;
 use stormglass_core::time::{Duration, Time};
 use stormglass_linux::{Command, Config, Exit, Host, Machine, Notice, Snapshot};
 
@@ -41,14 +40,13 @@ struct Recipe {
 pub(super) fn restore(
     member: &Member,
     launch: &Launch,
-    behaviours: Behaviours,
     machine: &mut Machine,
     host: &mut Host<'_>,
 ) -> Result<std::io::Result<()>, String> {
     if launch.prepare.is_empty() {
         return Ok(Ok(()));
     }
-    let recipe = Recipe::new(member, launch, behaviours, machine);
+    let recipe = Recipe::new(member, launch, machine);
     let key = format!("{} {recipe:?}", launch.table);
     let known = KNOWN.lock().unwrap_or_else(PoisonError::into_inner).entry(key).or_default().clone();
     let prepared = known.get_or_init(|| recipe.follow(launch).map(Arc::new)).clone()?;
@@ -60,14 +58,14 @@ pub(super) fn restore(
 
 impl Recipe {
     /// Placeholders have the values of the first node of the group.
-    fn new(member: &Member, launch: &Launch, behaviours: Behaviours, machine: &Machine) -> Recipe {
+    fn new(member: &Member, launch: &Launch, machine: &Machine) -> Recipe {
         let (group, _) = member.layout.position(member.address.node().expect("only nodes have a disk"));
         let first =
             Member { address: member.layout.nodes_of(group)[0].into(), container_id: None, ..member.clone() };
-        let mut config = launch.config(&first, behaviours);
+        let mut config = launch.config(&first);
         config.hosts.retain(|&(address, _)| address == config.address);
         (config.traces_calls, config.host.neighbourhood) = (false, Default::default());
-        let mut files = launch.files_for(&first, behaviours);
+        let mut files = launch.files_for(&first);
         files.retain(|file| !machine.is_on_disk(&file.path));
         Recipe {
             config,

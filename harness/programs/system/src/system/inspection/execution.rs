@@ -5,7 +5,6 @@ use std::env;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
-use stormglass_core::behaviours::Behaviours;
 use stormglass_core::cluster::Cluster;
 use stormglass_core::id::NodeId;
 use stormglass_core::random::{CausalId, Draws, Purpose, Seed};
@@ -104,7 +103,7 @@ impl Execution {
             Member::new(&Arc::new(SystemSettings::read(params)?), NodeId(1).into(), &Cluster::dense(1, 0));
         let launch = member.settings.groups[0].launch();
         let (mut config, mut command) =
-            (launch.config(&member, Behaviours::default()), launch.command_for(&launch.command, &member));
+            (launch.config(&member), launch.command_for(&launch.command, &member));
         // Scripts and virtual environments can have the real path of the working directory in them.
         let own = env::current_dir()
             .ok()
@@ -143,7 +142,7 @@ impl Execution {
             }
         };
         let launch = self.member.settings.groups[0].launch();
-        for file in launch.files_for(&self.member, Behaviours::default()) {
+        for file in launch.files_for(&self.member) {
             _ = sandbox.with(|machine, host| {
                 machine.write_file_with(&file.path, &file.bytes, file.permissions, host)
             });

@@ -54,7 +54,7 @@ impl ProgramNode {
 
     /// Whether a container that started now, because this one is healthy for the first time, could not connect to it.
     fn is_awaited_in_vain(&self, cx: &mut Cx<'_>) -> bool {
-        self.is_like_docker(cx)
+        self.is_like_docker()
             && self.dependent(|what| what == Dependency::Healthy).is_some()
             && !ClusterState::of(cx).reached(self.id()).was_ready
             && !self.service.probes.has_passed_early

@@ -30,7 +30,7 @@ impl ProgramNode {
         let settings = self.member.settings.clone();
         let group = &settings.groups[self.group];
         let mut incarnation = self.end("its container has exited", cx);
-        if self.has_started_too_early(&incarnation, cx) {
+        if self.has_started_too_early(&incarnation) {
             incarnation.shortage =
                 Some((incarnation.shortage.map_or(Excuse::MissingName, |it| it.0), cx.elapsed()));
         }
@@ -57,7 +57,7 @@ impl ProgramNode {
         let meaning = facts.meaning();
         // After so long, it has started, and its later exits are no failure of its first start.
         let has_started = age >= STABLE && meaning == Meaning::Excused(Excuse::RestartPolicy);
-        self.service.is_first_start &= !has_started || cx.behaviours().containers_are_services;
+        self.service.is_first_start &= !has_started;
         if meaning == Meaning::Finished {
             self.finish(cx);
             if self.has_left_processes(&incarnation) && !is_awaited {
@@ -86,7 +86,7 @@ impl ProgramNode {
         } else {
             let is_by_policy =
                 matches!(meaning, Meaning::Excused(Excuse::RestartPolicy | Excuse::RepeatedJob));
-            let delay = match is_by_policy && self.is_like_docker(cx) {
+            let delay = match is_by_policy && self.is_like_docker() {
                 true => group.restart_after + self.back_off(age, cx),
                 false => group.restart_after * u64::from(all + 1).min(BACKOFF_MAX),
             };

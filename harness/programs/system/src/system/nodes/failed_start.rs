@@ -26,8 +26,7 @@ impl ProgramNode {
     ) -> bool {
         let may_loop = self.service.is_first_start
             && cx.elapsed().since(ended.began) < STABLE
-            && meaning == Meaning::Excused(Excuse::RestartPolicy)
-            && !cx.behaviours().containers_are_services;
+            && meaning == Meaning::Excused(Excuse::RestartPolicy);
         let in_loop = may_loop.then(|| self.count_early_exit(what, evidence, ended, cx)).flatten();
         let has_failed = meaning == Meaning::FailedStart || in_loop.is_some();
         let what = in_loop.map_or(what.to_owned(), |count| format!("{what}, {count} times in a row"));

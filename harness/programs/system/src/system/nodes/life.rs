@@ -16,10 +16,7 @@ use crate::system::settings::group::Group;
 
 impl ProgramNode {
     pub(super) fn proceed(&mut self, action: Action, cx: &mut Cx<'_>) {
-        if action == Action::Boot
-            && !cx.behaviours().kill_aborts_syncs
-            && self.host.machine().is_some_and(awaits_syncs)
-        {
+        if action == Action::Boot && self.host.machine().is_some_and(awaits_syncs) {
             self.service.stage = Stage::Dying;
             return self.step(cx, |_| ());
         }
@@ -67,14 +64,14 @@ impl ProgramNode {
         cx.set_timer(Timer::Proceed, after);
     }
 
-    pub(super) fn is_like_docker(&self, cx: &Cx<'_>) -> bool {
-        self.launch().container.is_like_docker(cx.behaviours())
+    pub(super) fn is_like_docker(&self) -> bool {
+        self.launch().container.is_like_docker()
     }
 
     /// A crash has ended its container, which then always starts again. If other services have a restart policy, its own was probably forgotten.
     pub(super) fn warn_of_missing_policy(&self, cx: &mut Cx<'_>) {
         let has_policy = |group: &Group| matches!(group.restart, Some(Restart::Always | Restart::OnFailure));
-        if self.is_like_docker(cx)
+        if self.is_like_docker()
             && !has_policy(self.group())
             && self.member.settings.groups.iter().any(has_policy)
         {
@@ -88,7 +85,7 @@ impl ProgramNode {
 
     /// It has stopped with status 0, as it would when its machine shuts down.
     fn warn_of_weak_policy(&self, cx: &mut Cx<'_>) {
-        if self.is_like_docker(cx)
+        if self.is_like_docker()
             && self.group().restart == Some(Restart::OnFailure)
             && ClusterState::of(cx).reached(self.id()).has_served
         {
@@ -103,7 +100,7 @@ impl ProgramNode {
         match self.service.stage {
             Stage::Running(job) => {
                 let container = &self.launch().container;
-                let signal = container.stop_signal(cx.behaviours());
+                let signal = container.stop_signal();
                 cx.set_timer(Timer::Proceed, container.stop_grace);
                 self.service.stage = Stage::Stopping(job);
                 self.step(cx, |input| containers::stop(input.machine, job, signal, input.host));
@@ -118,16 +115,13 @@ impl ProgramNode {
 
     /// The program still runs, and is killed.
     pub(super) fn end_grace_period(&mut self, job: Job, cx: &mut Cx<'_>) {
-        if cx.behaviours().containers_are_services {
-            return self.stopped(None, cx);
-        }
         let (name, grace) = (self.group().name, self.launch().container.stop_grace);
         let (incarnation, container) = (&self.service.incarnation, &self.launch().container);
         let has_lacked = incarnation.shortage.is_some_and(|(_, at)| cx.elapsed().since(at) <= grace);
         if !incarnation.ports.is_empty() && !grace.is_zero() && !has_lacked {
-            let signal = container.stop_signal(cx.behaviours());
+            let signal = container.stop_signal();
             let is_taken = self.host.machine().is_some_and(|it| containers::takes_signal(it, job, signal));
-            let hint = if self.is_like_docker(cx) && !container.has_init && !is_taken {
+            let hint = if self.is_like_docker() && !container.has_init && !is_taken {
                 "; process 1 gets only the signals that it handles, and a shell passes none on"
             } else {
                 "; if it needs more time, lengthen its grace period"
@@ -141,11 +135,8 @@ impl ProgramNode {
 
     /// The program has ended after its stop signal, or has had enough time for that.
     pub(super) fn stopped(&mut self, exit: Option<Exit>, cx: &mut Cx<'_>) {
-        if !cx.behaviours().containers_are_services {
-            let how =
-                exit.map_or("is killed at the end of its grace period".to_owned(), |exit| exit.to_string());
-            cx.emit(Event::Down(format!("stops: `{}` {how}", self.launch().command.name)));
-        }
+        let how = exit.map_or("is killed at the end of its grace period".to_owned(), |exit| exit.to_string());
+        cx.emit(Event::Down(format!("stops: `{}` {how}", self.launch().command.name)));
         if exit == Some(Exit::Status(0)) {
             self.warn_of_weak_policy(cx);
         }
@@ -188,7 +179,7 @@ impl ProgramNode {
 
     pub(super) fn finish_reboot(&mut self, cx: &mut Cx<'_>) {
         self.service.stage = Stage::Before(Action::Boot);
-        if self.is_like_docker(cx) {
+        if self.is_like_docker() {
             self.step(cx, |input| containers::forget_writable_layer(input.machine, input.host));
             cx.emit(Event::Platform(
                 "is a new container, which has only the files of its image and its volumes".to_owned(),
@@ -198,10 +189,8 @@ impl ProgramNode {
         let faults = std::mem::take(&mut self.host).faults;
         self.version = self.wanted_version(cx);
         self.name_container(true, cx);
-        if !cx.behaviours().containers_are_services {
-            self.host.faults = faults;
-            self.host.recall_earlier_starts(&self.member, cx);
-        }
+        self.host.faults = faults;
+        self.host.recall_earlier_starts(&self.member, cx);
         self.operator.forget_commands();
         self.schedule(Action::Boot, Duration::ZERO, cx);
     }

@@ -55,7 +55,7 @@ impl ProgramNode {
 
     /// Whether a new container must take the place of the one that has stopped.
     pub(super) fn is_replaced(&self, cx: &mut Cx<'_>) -> bool {
-        self.is_like_docker(cx) && self.orders(cx).any(|it| it.has_begun && it.action == Ordered::Replace)
+        self.is_like_docker() && self.orders(cx).any(|it| it.has_begun && it.action == Ordered::Replace)
     }
 
     pub(super) fn note_replacement(&self, cx: &mut Cx<'_>) {
@@ -148,7 +148,7 @@ impl ProgramNode {
     fn begin_restart(&mut self, order: Order, cx: &mut Cx<'_>) {
         mark_begun(order, cx);
         self.note_fault(cx);
-        let signal = containers::signal_name(self.launch().container.stop_signal(cx.behaviours()));
+        let signal = containers::signal_name(self.launch().container.stop_signal());
         cx.emit(Event::Platform(format!("gets its stop signal {signal}")));
         self.stop(cx);
     }

@@ -17,7 +17,7 @@ use crate::system::settings::layout::ip_of;
 impl ProgramNode {
     /// The container starts in the next step of its machine. If it `is_moved`, it gets another address, unless its own is fixed.
     pub(super) fn attach(&mut self, is_moved: bool, cx: &mut Cx<'_>) {
-        if !self.member.is_on_bridge(cx.behaviours()) {
+        if !self.member.is_on_bridge() {
             return;
         }
         let (host, directory) = (ip_of(self.member.address), ClusterState::directory(&self.member, cx));
@@ -34,7 +34,7 @@ impl ProgramNode {
 
     /// Finds the host name with which its machine boots next. If its container `is_new`, that has another id than the one before.
     pub(super) fn name_container(&mut self, is_new: bool, cx: &mut Cx<'_>) {
-        if !self.member.is_on_bridge(cx.behaviours()) {
+        if !self.member.is_on_bridge() {
             return;
         }
         let (host, directory) = (ip_of(self.member.address), ClusterState::directory(&self.member, cx));
@@ -77,8 +77,8 @@ impl ProgramNode {
 
     /// Whether it has exited while a fault was starting it again, after it has not found a name because of a fault or a stopped container. Without a
     /// restart policy, only an operator starts a container, and would try again.
-    pub(super) fn has_started_too_early(&self, ended: &Incarnation, cx: &Cx<'_>) -> bool {
-        self.member.is_on_bridge(cx.behaviours())
+    pub(super) fn has_started_too_early(&self, ended: &Incarnation) -> bool {
+        self.member.is_on_bridge()
             && self.group().restart == Some(Restart::No)
             && !(self.service.is_first_start || ended.is_ready || ended.was_healthy)
             && self.host.machine().is_some_and(has_missed_name)
@@ -86,7 +86,7 @@ impl ProgramNode {
 
     /// The container has ended.
     pub(super) fn detach(&self, cx: &mut Cx<'_>) {
-        if self.member.is_on_bridge(cx.behaviours()) {
+        if self.member.is_on_bridge() {
             ClusterState::directory(&self.member, cx).remove(ip_of(self.member.address));
         }
     }

@@ -154,7 +154,7 @@ impl Service {
                 }
             }
             Action::Boot | Action::Launch => {
-                if launch.container.is_like_docker(input.behaviours) {
+                if launch.container.is_like_docker() {
                     containers::begin(input.machine, launch.container.has_init, input.host);
                 }
                 Ok(Stage::Running(input.spawn(&launch.command)?))

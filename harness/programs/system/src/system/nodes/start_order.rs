@@ -104,7 +104,7 @@ impl ProgramNode {
     /// A packet has arrived. Computing takes no time here, so a server that only computes before it listens wins every race against a container
     /// that waits only for its start. Without a restart policy, such a container would stay down after it has lost one.
     pub(super) fn warn_of_race(&self, from: Address, cx: &mut Cx<'_>) {
-        let is_early = cx.elapsed().since(self.service.incarnation.began) < RACE && self.is_like_docker(cx);
+        let is_early = cx.elapsed().since(self.service.incarnation.began) < RACE && self.is_like_docker();
         let Some(node) = from.node().filter(|_| is_early) else { return };
         let other = &self.member.settings.groups[self.member.layout.position(node).0];
         let state = ClusterState::of(cx);
@@ -157,9 +157,7 @@ impl ProgramNode {
             return;
         }
         self.service.probes = Probes::default();
-        if let Some(check) =
-            self.launch().health.as_ref().filter(|_| !cx.behaviours().containers_are_services)
-        {
+        if let Some(check) = &self.launch().health {
             self.service.incarnation.starting_until = cx.elapsed() + check.start_period;
         }
         self.await_probe(cx);

@@ -1,7 +1,6 @@
 //! Runs a command among the files of a stopped node.
 
 use stormglass_core::disk::Disk;
-use stormglass_core::internal::behaviours_of;
 use stormglass_core::time::{Duration, Time};
 use stormglass_linux::{Exit, Notice, Stream};
 
@@ -21,13 +20,13 @@ pub(super) fn change(
     now: Time,
 ) -> Result<(Disk, String), String> {
     let group = member.layout.position(member.address.node().expect("only nodes have a disk")).0;
-    let (launch, behaviours) = (member.settings.groups[group].launch(), behaviours_of(disk));
-    let mut config = launch.config(member, behaviours);
+    let launch = member.settings.groups[group].launch();
+    let mut config = launch.config(member);
     config.host.neighbourhood = Default::default();
     config.host.volumes.retain(|volume| volume.shared.is_none());
     let date = member.settings.date() + now.since(Time::ZERO);
     let mut sandbox = Sandbox::boot_from(disk.clone(), config, date, 0).map_err(|failure| failure.message)?;
-    for HostFile { path, bytes, permissions } in launch.files_for(member, behaviours) {
+    for HostFile { path, bytes, permissions } in launch.files_for(member) {
         let written = sandbox.with(|machine, host| match machine.is_on_disk(&path) {
             true => Ok(()),
             false => machine.write_file_with(&path, &bytes, permissions, host),

@@ -5,7 +5,6 @@ use std::net::IpAddr;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
-use stormglass_core::behaviours::Behaviours;
 use stormglass_core::time::Duration;
 use stormglass_files::internal::variables::dotenv::NULL_DEVICE;
 use stormglass_files::programs::braces::escaped;
@@ -135,13 +134,13 @@ impl Container {
     }
 
     /// Whether it starts, stops and ends as in Docker. Otherwise its program is a service on its host.
-    pub(crate) const fn is_like_docker(&self, behaviours: Behaviours) -> bool {
-        self.image.is_some() && !behaviours.containers_are_services
+    pub(crate) const fn is_like_docker(&self) -> bool {
+        self.image.is_some()
     }
 
-    pub(crate) fn stop_signal(&self, behaviours: Behaviours) -> i32 {
+    pub(crate) fn stop_signal(&self) -> i32 {
         let [own, of_image] = self.stop_signals;
-        own.or(of_image.filter(|_| self.is_like_docker(behaviours))).unwrap_or(SIGTERM)
+        own.or(of_image.filter(|_| self.is_like_docker())).unwrap_or(SIGTERM)
     }
 
     pub(crate) fn image(&self) -> Option<&Image> {
@@ -254,14 +253,10 @@ impl Container {
         config.host.image = self.image().map(|image| image.files.clone());
         config.host.image_details = self.image().and_then(|image| image.details.clone());
         config.host.volumes.clone_from(&self.volumes);
-        for volume in
-            config.host.volumes.iter_mut().filter(|_| config.host.behaviours.containers_are_services)
-        {
-            (volume.owner, volume.may_be_foreign, volume.is_anonymous) = (None, false, false);
-        }
+
         config.host.names.clone_from(&self.names);
         (config.host.memory_limit, config.host.open_files) = (self.memory_limit, self.open_files);
-        config.host.shm_size = self.is_like_docker(config.host.behaviours).then_some(self.shm_size);
+        config.host.shm_size = self.is_like_docker().then_some(self.shm_size);
         (config.host.pids_limit, config.host.locked_memory) = (self.pids_limit, self.locked_memory);
         config.host.folders.extend((self.folder != HOME).then(|| self.folder.clone()));
         // The resolver knows these names, unless containers have them.

@@ -46,8 +46,7 @@ pub(crate) struct Launch {
     pub(crate) user: User,
     pub(crate) syncs_names: bool,
     pub(crate) is_ext4: bool,
-    /// Whether the scenario itself sets [`NO_BYTECODE`].
-    pub(crate) sets_no_bytecode: bool,
+
     pub(crate) logs: Vec<(String, Template)>,
     pub(crate) limits: stormglass_linux::Limits,
 }
@@ -113,7 +112,7 @@ impl Launch {
             user,
             syncs_names: false,
             is_ext4: false,
-            sets_no_bytecode: written.env.contains_key(NO_BYTECODE),
+
             logs: Vec::new(),
             limits: limits(written.limits),
         };
@@ -280,7 +279,7 @@ fn templates(words: &[String], scope: &Scope<'_>, path: &str) -> Result<Vec<Temp
 }
 
 /// The variable that keeps Python from saving compiled modules.
-pub(crate) const NO_BYTECODE: &str = "PYTHONDONTWRITEBYTECODE";
+const NO_BYTECODE: &str = "PYTHONDONTWRITEBYTECODE";
 
 fn usual_environment() -> BTreeMap<String, String> {
     // A compiled module that a power loss has torn would keep Python from starting.

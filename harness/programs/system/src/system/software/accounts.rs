@@ -8,17 +8,15 @@
 //! | `group NAME MEMBER…` | a group |
 //! | `file USER GROUP MODE PATH` | the owners and the permissions of an installed file |
 //! | `folder USER GROUP MODE PATH` | the same for a folder that may not exist yet |
-//! | `hidden PATH` | a file or folder of the computer that programs do not see |
-//! | `earlier LINE`, `later LINE` | a line only for the plans that use every installed package as it is, or only for the others |
+//! | `later hidden PATH` | a file or folder of the computer that programs do not see |
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::fmt::Write;
 
-use stormglass_core::behaviours::Behaviours;
 use stormglass_linux::{HostConfig, User};
 
-pub(super) const EARLIER: &str = "earlier ";
-pub(super) const LATER: &str = "later ";
+/// The start of the line for a hidden path, as caches have it.
+pub(super) const HIDDEN: &str = "later hidden ";
 /// The user of a group that names none.
 const USUAL: u32 = 1_000;
 /// The accounts that Debian always has, with their numbers, groups and homes.
@@ -47,8 +45,6 @@ pub(crate) struct Accounts {
     /// The user, the group and the mode of each path, and whether it is a folder that may not exist.
     files: BTreeMap<String, (String, String, u32, bool)>,
     hidden: Vec<String>,
-    /// Those of older plans, if they differ.
-    earlier: Option<Box<Accounts>>,
 }
 
 #[derive(Clone, Debug)]
@@ -62,17 +58,6 @@ struct Account {
 impl Accounts {
     /// The usual accounts, and those of these lines.
     pub(crate) fn new(lines: &str) -> Accounts {
-        let differ = lines.lines().any(|line| line.starts_with(EARLIER) || line.starts_with(LATER));
-        let earlier = differ.then(|| Box::new(Accounts::read(lines, EARLIER)));
-        Accounts { earlier, ..Accounts::read(lines, LATER) }
-    }
-
-    /// Those of a plan with these behaviours.
-    pub(crate) fn of(&self, behaviours: Behaviours) -> &Accounts {
-        self.earlier.as_deref().filter(|_| behaviours.containers_are_services).unwrap_or(self)
-    }
-
-    fn read(lines: &str, prefix: &str) -> Accounts {
         let account = |id, group: &str, home: &str, shell: &str| Account {
             id,
             group: group.into(),
@@ -86,9 +71,8 @@ impl Accounts {
             groups: GROUPS.map(|(name, id)| (name.to_owned(), (id, BTreeSet::new()))).into(),
             files: BTreeMap::new(),
             hidden: Vec::new(),
-            earlier: None,
         };
-        for line in lines.lines().map(|line| line.strip_prefix(prefix).unwrap_or(line)) {
+        for line in lines.lines() {
             match line.splitn(5, ' ').collect::<Vec<_>>()[..] {
                 ["user", name, group, home, shell] => {
                     let id = free_number(name, &|id| accounts.users.values().any(|other| other.id == id));
@@ -108,7 +92,9 @@ impl Accounts {
                     ));
                     known.3 |= kind == "folder";
                 }
-                ["hidden", ..] => accounts.hidden.extend(line.strip_prefix("hidden ").map(str::to_owned)),
+                ["later", "hidden", ..] => {
+                    accounts.hidden.extend(line.strip_prefix(HIDDEN).map(str::to_owned))
+                }
                 _ => {}
             }
         }

@@ -2,8 +2,6 @@
 
 use std::path::{Component, Path, PathBuf};
 
-use stormglass_core::behaviours::Behaviours;
-
 const USUAL_PATH: &str = "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin";
 const LOCAL_LAST_PATH: &str = "/usr/sbin:/usr/bin:/sbin:/bin:/usr/local/sbin:/usr/local/bin";
 /// Linux follows this many links in one path.
@@ -14,8 +12,6 @@ const LINKS_MAX: usize = 40;
 pub(crate) struct Layers {
     /// `None` without packages.
     pub(super) folders: Option<Vec<PathBuf>>,
-    /// Those among them whose packages are also installed.
-    pub(super) of_installed: Vec<PathBuf>,
 }
 
 impl Layers {
@@ -26,13 +22,6 @@ impl Layers {
     /// The first folder with a file decides what programs see.
     pub(crate) fn folders(&self) -> &[PathBuf] {
         self.folders.as_deref().unwrap_or_default()
-    }
-
-    /// The folders for a plan. An older one uses every installed package as it is.
-    pub(crate) fn folders_for(&self, behaviours: Behaviours) -> Vec<PathBuf> {
-        let is_used =
-            |folder: &&PathBuf| !behaviours.containers_are_services || !self.of_installed.contains(folder);
-        self.folders().iter().filter(is_used).cloned().collect()
     }
 
     /// The `PATH` of the operating system. What the user has in `/usr/local` must not replace the programs of packages.

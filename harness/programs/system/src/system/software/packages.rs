@@ -6,7 +6,6 @@
 //! | `debian/NAME/configured`, `debian/NAME/accounts` | what their scripts have written, and their accounts with the owners of files |
 //! | `…/versions` | a line with the name and version of each of these packages |
 //! | `debian/NAME/installed` | the packages that the computer had, which were therefore not unpacked |
-//! | `debian/NAME/also-installed` | nothing; it says that the computer had this [server](servers) too |
 
 mod conda;
 mod debian;
@@ -21,20 +20,19 @@ use std::{fmt, fs, io};
 
 use stormglass_plan::problem::Problem;
 
-use super::accounts::{EARLIER, LATER};
 use super::cache;
 use super::layers::Layers;
 
 const FILES: &str = "files";
-pub(crate) const CONFIGURED: &str = "configured";
+const CONFIGURED: &str = "configured";
 const ACCOUNTS: &str = "accounts";
-const ALSO_INSTALLED: &str = "also-installed";
+
 const FORMS: &str = "`debian:NAME` or `conda:NAME`, with `=VERSION` after it for a certain version, or `debian:NAME/RELEASE` for that of a release";
 
 /// The layers for the list of packages at `path` in a scenario, and the lines of their accounts.
 pub(crate) fn layers(written: &[String], path: &str) -> Result<(Layers, String), Problem> {
     let (mut folders, mut missing, mut accounts) = (Vec::new(), Vec::new(), String::new());
-    let mut of_installed = Vec::new();
+
     for (index, text) in written.iter().enumerate() {
         let at = format!("{path}[{index}]");
         let package = Package::parse(text).map_err(|error| Problem::new(&at, error).expected(FORMS))?;
@@ -42,24 +40,12 @@ pub(crate) fn layers(written: &[String], path: &str) -> Result<(Layers, String),
         match unpacked.and_then(|folder| folder.canonicalize().ok()) {
             Some(folder) => {
                 cache::hold(folder.parent().unwrap_or(&folder));
-                let lines = fs::read_to_string(folder.with_file_name(ACCOUNTS)).unwrap_or_default();
-                let is_installed =
-                    folder.with_file_name(ALSO_INSTALLED).exists() && package.installed_version().is_some();
+                accounts += &fs::read_to_string(folder.with_file_name(ACCOUNTS)).unwrap_or_default();
                 let own = Some(folder.with_file_name(CONFIGURED))
                     .filter(|it| it.is_dir())
                     .into_iter()
                     .chain([folder]);
-                if is_installed {
-                    accounts.extend(
-                        lines.lines().map(|line| format!("{LATER}{}\n", line.trim_start_matches(LATER))),
-                    );
-                    accounts.extend(
-                        facts::of_installed(package.name).iter().map(|line| format!("{EARLIER}{line}\n")),
-                    );
-                    of_installed.extend(own.clone());
-                } else {
-                    accounts += &lines;
-                }
+
                 folders.extend(own);
             }
             None if package.installed_version().is_some() => {
@@ -69,7 +55,7 @@ pub(crate) fn layers(written: &[String], path: &str) -> Result<(Layers, String),
         }
     }
     let Some((at, first)) = missing.first() else {
-        return Ok((Layers { folders: (!written.is_empty()).then_some(folders), of_installed }, accounts));
+        return Ok((Layers { folders: (!written.is_empty()).then_some(folders) }, accounts));
     };
     let all: Vec<&str> = missing.iter().map(|(_, name)| name.as_str()).collect();
     Err(Problem::new(at, format!("the package `{first}` is not unpacked")).help(format!(

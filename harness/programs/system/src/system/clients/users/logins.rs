@@ -1,6 +1,5 @@
 //! The credentials with which a probe may be able to log in.
 
-use stormglass_core::behaviours::Behaviours;
 use stormglass_probes::{Container, Kind, Login};
 
 use crate::system::host::member::Member;
@@ -24,8 +23,7 @@ pub(crate) fn logins(kind: &Kind, group: usize, member: &Member) -> Vec<Login> {
     let values = (0..groups.len()).flat_map(|other| command_of(other).environment).map(|(_, value)| value);
     let urls = Vec::from_iter(values.filter(|url| host_of(url).is_some_and(|host| names.contains(&host))));
     let read = |path: &str| {
-        let given =
-            launch.files_for(&inside(group), Behaviours::default()).into_iter().find(|it| it.path == path);
+        let given = launch.files_for(&inside(group)).into_iter().find(|it| it.path == path);
         let real = || {
             launch
                 .container

@@ -15,7 +15,7 @@ use super::servers::Computer;
 use super::{ACCOUNTS, CONFIGURED, FILES};
 use crate::system::output::text::printable;
 use crate::system::sandbox::{Sandbox, Stuck};
-use crate::system::software::accounts::{Accounts, LATER};
+use crate::system::software::accounts::{Accounts, HIDDEN};
 use crate::system::software::cache::check_interruption;
 
 /// The scripts begin this long before a run with the usual date, and must have ended by then.
@@ -85,7 +85,7 @@ pub(super) fn run(
             && lines.iter().any(|it| it.split(' ').skip(1).take(2).any(|it| it == name))
     };
     lines.extend(facts::of_computer(&is_used));
-    lines.extend(hidden.iter().map(|path| format!("{LATER}hidden {path}")));
+    lines.extend(hidden.iter().map(|path| format!("{HIDDEN}{path}")));
     fs::write(folder.join(ACCOUNTS), lines.join("\n") + "\n")?;
     Ok(failures)
 }

@@ -7,7 +7,7 @@ use std::path::{Path, PathBuf};
 use std::process::Command;
 
 use super::servers::Computer;
-use super::{ALSO_INSTALLED, FILES, FORMS, Origin, Package, conda, debian, entry, tools};
+use super::{FILES, FORMS, Origin, Package, conda, debian, entry, tools};
 use crate::system::software::cache::{self, Work, check_interruption, is_read_only};
 use crate::system::software::layers::Layers;
 
@@ -98,9 +98,7 @@ fn add(package: &Package<'_>, computer: &Computer, cache: &Path, work: &Work) ->
     versions.sort();
     fs::write(new.join(VERSIONS), versions.join("\n") + "\n")?;
     compile_python(&new.join(FILES), package.origin);
-    if package.installed_version().is_some() && computer.is_server(package.name) {
-        fs::write(new.join(ALSO_INSTALLED), "")?;
-    }
+
     check_interruption()?;
     if debian::is_outdated(&folder) {
         fs::rename(&folder, own.join("old"))?;

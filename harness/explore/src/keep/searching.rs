@@ -1,0 +1,134 @@
+//! Looks for a failure whose file has no forms, or was made on an older model: near its plan, and then in seeds of its scenario.
+
+use stormglass_plan::plan::OpenPlan;
+
+use super::drawing::{Variant, checked};
+use super::evidence::{Evidence, FormName};
+use super::form::Form;
+use super::ground::Ground;
+use super::runner::Runner;
+use super::situation::{Facts, planned};
+use super::testing::{FailedRun, Kept, Tested, needs_its_bug};
+use crate::prepare::Trial;
+
+/// How long a search goes on. A costly system gets only the fewest runs.
+struct Budget {
+    fewest: u64,
+    most: u64,
+    /// In events.
+    work: u64,
+}
+
+const NEARBY: Budget = Budget { fewest: 6, most: 200, work: 500_000 };
+const SEEDS: Budget = Budget { fewest: 12, most: 2_000, work: 10_000_000 };
+
+impl Kept {
+    /// The nearby form of a file with only a plan. Its minimizer may have removed written faults, and only the scenario can tell.
+    pub(super) fn nearby_of_plan(&self) -> Option<(&Ground, Form)> {
+        let ground = self.ground.as_ref()?;
+        if ground.plan().bug.is_some() {
+            return Some((ground, ground.with_slack(Form::of(ground.plan()))));
+        }
+        let is_safe =
+            ground.scenario.is_some() || !ground.exact.is_assertion(&ground.check) && !ground.needs_time();
+        Some((ground, ground.nearby().filter(|_| is_safe)?))
+    }
+
+    pub(super) fn test_nearby(&self) -> Tested {
+        let (mut runs, mut counts) =
+            (Vec::new(), "its plan passes, and nearby runs could accuse correct code".to_owned());
+        if let Some((ground, form)) = self.nearby_of_plan() {
+            match search(ground, FormName::Nearby, &NEARBY, &|number| nearby(ground, &form, number)) {
+                Ok(facts) => runs = facts,
+                Err(failed) => return Tested::Variant(failed),
+            }
+            counts = format!("its plan and {} nearby runs pass", runs.len());
+        }
+        match self
+            .ground
+            .as_ref()
+            .filter(|_| self.is_older)
+            .and_then(|ground| missing_situation(ground, runs))
+        {
+            Some(why) => Tested::Undecided(Evidence { counts, stale: Some(why) }),
+            None => {
+                let stale = Some("the file has only an exact plan, which any edit can disarm".to_owned());
+                Tested::Passed(Evidence { counts, stale })
+            }
+        }
+    }
+}
+
+/// The result after seeds of the scenario, if no run has failed so far.
+pub(super) fn with_seeds(ground: &Ground, tested: Tested) -> Tested {
+    let (Evidence { counts, stale }, result): (_, fn(Evidence) -> Tested) = match tested {
+        Tested::Passed(evidence) => (evidence, Tested::Passed),
+        Tested::Undecided(evidence) => (evidence, Tested::Undecided),
+        Tested::Exact | Tested::Variant(_) => return tested,
+    };
+    let Some(form) = ground.seeds() else {
+        return Tested::Undecided(Evidence {
+            counts,
+            stale: Some("no seeds could run without its scenario".to_owned()),
+        });
+    };
+    match search(ground, FormName::Seeds, &SEEDS, &|number| {
+        ground.draw(&form, Variant { number, boot: 0 }).ok()
+    }) {
+        Ok(runs) if runs.is_empty() => Tested::Undecided(Evidence {
+            counts,
+            stale: Some("no seed of its scenario fits its plan".to_owned()),
+        }),
+        Ok(runs) => {
+            result(Evidence { counts: format!("{counts}; {} seeds of its scenario pass", runs.len()), stale })
+        }
+        Err(failed) => Tested::Variant(failed),
+    }
+}
+
+/// The facts of each run, or the first run that fails. `draw` returns `None` for a plan that is invalid.
+fn search(
+    ground: &Ground,
+    name: FormName,
+    budget: &Budget,
+    draw: &dyn Fn(u64) -> Option<Trial>,
+) -> Result<Vec<Facts>, FailedRun> {
+    let (mut runner, mut runs, mut work) = (Runner::new(ground, 1), Vec::new(), 0);
+    for number in 0..if ground.is_costly() { budget.fewest } else { budget.most } {
+        if number >= budget.fewest && work >= budget.work {
+            break;
+        }
+        let Some(trial) = draw(number) else { continue };
+        let outcome = runner.run(&trial);
+        if outcome.symptom.is_some() && needs_its_bug(&trial, &mut runner) {
+            return Err(FailedRun::new(trial, name, number));
+        }
+        work += outcome.work;
+        runs.push(outcome.facts);
+    }
+    Ok(runs)
+}
+
+fn nearby(ground: &Ground, form: &Form, number: u64) -> Option<Trial> {
+    if number == 0 {
+        return ground.unvaried(form).ok();
+    }
+    let trial = ground.draw(form, Variant { number, boot: number / 3 }).ok()?;
+    if number % 4 != 1 {
+        return Some(trial);
+    }
+    // Some edits leave the draws alone, so some runs keep the seed.
+    checked(&trial, OpenPlan { seed: ground.plan().seed, ..OpenPlan::clone(&trial.plan) }).ok()
+}
+
+/// What the exact run and the nearby ones lack, unless one of them has the whole situation of the plan.
+fn missing_situation(ground: &Ground, mut runs: Vec<Facts>) -> Option<String> {
+    let exact = Runner::new(ground, 1).run(&ground.exact);
+    let situation = planned(ground.plan(), exact.has_cases);
+    runs.push(exact.facts);
+    if runs.iter().any(|facts| situation.iter().all(|fact| facts.contains(fact))) {
+        return None;
+    }
+    let lacking = situation.iter().map(|fact| (runs.iter().filter(|it| !it.contains(fact)).count(), fact));
+    lacking.max().map(|(count, fact)| format!("in {count} of {} runs of its plan, {fact}", runs.len()))
+}
