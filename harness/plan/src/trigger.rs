@@ -10,6 +10,8 @@ use serde::{Deserialize, Serialize};
 use stormglass_core::id::NodeId;
 use stormglass_core::time::Duration;
 
+use crate::internal::secrets::without_secret;
+
 /// The point for which a fault or an operation waits.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
@@ -38,7 +40,7 @@ pub enum Trigger {
         nth: u32,
         /// For `condition`, its name in reports. For `role-change`, the new role. For `acknowledged`, the kind of the operation, such as
         /// `write`. For `request` and `answer`, how the request begins, such as `POST /orders`. Default: any.
-        #[serde(default, skip_serializing_if = "Option::is_none")]
+        #[serde(default, skip_serializing_if = "Option::is_none", serialize_with = "without_secret")]
         name: Option<String>,
         /// How long after the event the fault begins.
         #[serde(default, skip_serializing_if = "is_at_once")]

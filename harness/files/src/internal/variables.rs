@@ -7,14 +7,19 @@ pub mod dotenv;
 pub mod expansion;
 pub mod words;
 mod budget;
+mod configuration;
 mod finder;
+mod mounted;
+mod public;
 mod reference;
 mod secrecy;
 mod values;
 
 use std::collections::BTreeSet;
+use std::sync::Arc;
 
 use serde::{Deserialize, Serialize};
+use stormglass_plan::internal::secrets;
 use stormglass_plan::problem::Problem;
 use stormglass_plan::scenario::Scenario;
 use toml::{Table, Value};
@@ -22,6 +27,7 @@ use toml::{Table, Value};
 pub use budget::{Budget, MOST_BYTES};
 use expansion::Variables;
 use finder::Finder;
+pub use mounted::note_read;
 pub(crate) use reference::is_reference;
 pub use reference::{EnvFile, Form, Reference, Sources};
 use values::Values;
@@ -57,13 +63,13 @@ impl Origins {
     }
 }
 
-/// Gives the references in `params` their values, and has the secrets among all settings masked from now on.
+/// Gives the references in `params` their values, and has all that comes from outside the scenario masked from now on.
 ///
 /// # Errors
 /// If a variable is missing, or a reference is invalid.
 pub fn resolve(params: &mut Table) -> Result<(), Problem> {
     match params.get(GROUPS).is_some_and(Value::is_table) {
-        true => resolve_with(params, Origins::of(params), Values::new(environment())),
+        true => resolve_with(params, Origins::of(params), environment()),
         false => Ok(()),
     }
 }
@@ -72,36 +78,13 @@ pub fn resolve(params: &mut Table) -> Result<(), Problem> {
 ///
 /// # Errors
 /// If a file with variables can no longer be read.
-pub fn adopt(
-    params: &mut Table,
-    environment: Variables,
-    project: &Sources,
-    secret_files: Vec<String>,
-) -> Result<(), Problem> {
-    let mut values = Values::new(environment);
-    values.note_secrets_in(&all_texts(params), project).map_err(|why| Problem::new("", why))?;
-    resolve_with(params, Origins { secret_files, ..Origins::default() }, values)
+pub fn adopt(params: &mut Table, environment: Variables, secret_files: Vec<String>) -> Result<(), Problem> {
+    resolve_with(params, Origins { secret_files, ..Origins::default() }, environment)
 }
 
-/// The keys and texts in a table, each on a line. Writing it as TOML would take quadratic time in the number of references.
-fn all_texts(table: &Table) -> String {
-    let (mut text, mut open) = (String::new(), Vec::from_iter(table.values()));
-    while let Some(value) = open.pop() {
-        match value {
-            Value::String(own) => text.extend([own, "\n"]),
-            Value::Array(items) => open.extend(items),
-            Value::Table(inner) if is_reference(value) => open.extend(inner.get("value")),
-            Value::Table(inner) => {
-                text.extend(inner.keys().flat_map(|key| [key, "\n"]));
-                open.extend(inner.values());
-            }
-            _ => {}
-        }
-    }
-    text
-}
-
-fn resolve_with(params: &mut Table, mut origins: Origins, mut values: Values) -> Result<(), Problem> {
+fn resolve_with(params: &mut Table, mut origins: Origins, environment: Variables) -> Result<(), Problem> {
+    let public = Arc::new(secrecy::written_words(params, &origins.settings));
+    let mut values = Values::new(environment, public.clone());
     let mut found = Vec::new();
     each_setting(params, &mut |path, value| {
         found.extend(is_reference(value).then(|| (path.to_vec(), value.clone())));
@@ -124,7 +107,13 @@ fn resolve_with(params: &mut Table, mut origins: Origins, mut values: Values) ->
     }
     origins.secrets.extend(values.secrets.into_values());
     origins.differences.extend(values.differences);
-    secrecy::register(params, &origins.secret_files);
+    params
+        .get(GROUPS)
+        .and_then(Value::as_table)
+        .into_iter()
+        .flatten()
+        .for_each(|(name, _)| secrets::add_public(name));
+    mounted::register(params, &origins.secret_files, &public);
     origins.store(params);
     Ok(())
 }
@@ -151,15 +140,14 @@ pub fn concealed(scenario: &Scenario) -> Scenario {
     scenario
 }
 
-/// Puts the `chosen` references back in the place of their values.
+/// Puts the `chosen` references back in the place of their values, and removes what a program has said.
 pub fn conceal(params: &mut Table, chosen: &dyn Fn(&Reference) -> bool) {
+    crate::programs::rehearsed::remove_notes(params);
     if !params.contains_key(KEY) || !params.contains_key(GROUPS) {
         return;
     }
-    let Origins { secret_files, settings, mut secrets, .. } = Origins::of(params);
-    let public = secrecy::public_names(params);
-    secrets.retain(|secret| !public.contains(secret.text()));
-    secrecy::remove_checksums(params, &secret_files);
+    let Origins { secret_files, settings, secrets, .. } = Origins::of(params);
+    mounted::remove_checksums(params, &secret_files);
     for (path, mut reference) in settings.into_iter().filter(|(_, it)| chosen(it)) {
         // A scenario or an option may have replaced the setting.
         if let Some(value) = setting(params, &path).filter(|it| reference.value.take().as_ref() == Some(it)) {

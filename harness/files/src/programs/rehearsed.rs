@@ -2,6 +2,7 @@
 
 use serde::{Deserialize, Serialize};
 use stormglass_core::time::Duration;
+use toml::{Table, Value};
 
 use super::Entry;
 
@@ -17,8 +18,10 @@ pub struct Rehearsed {
     pub callers: Vec<(String, u16)>,
     pub interval: Duration,
     pub patience: Duration,
-    /// Sentences for the report: what was guessed, and what cannot be measured.
+    /// Sentences for the report: what was guessed, and what cannot be measured. They quote programs, so only older plans have them.
+    #[serde(skip_serializing)]
     pub guesses: Vec<String>,
+    #[serde(skip_serializing)]
     pub gaps: Vec<String>,
 }
 
@@ -63,9 +66,9 @@ pub struct Suite {
     pub lasts: Duration,
     /// Whether it passes a second time.
     pub repeats: bool,
-    /// The errors that its requests get without any fault: `POST /orders 400`.
+    /// The errors that its requests get without any fault, such as `POST /orders 400`, or their checksums.
     pub usual_errors: Vec<String>,
-    /// If it does not repeat: the tests that pass a second time all the same.
+    /// If it does not repeat: the names of the tests that pass a second time all the same, or their checksums.
     pub repeating: Vec<String>,
 }
 
@@ -74,5 +77,12 @@ impl Rehearsed {
     #[must_use]
     pub const fn has_users(&self) -> bool {
         !self.requests.is_empty() || !self.databases.is_empty()
+    }
+}
+
+/// Removes the sentences of an older plan from its `params`, so that no new file has them.
+pub(crate) fn remove_notes(params: &mut Table) {
+    if let Some(Value::Table(stack)) = params.get_mut("set-up").and_then(|it| it.get_mut("stack")) {
+        stack.retain(|key, _| key != "guesses" && key != "gaps");
     }
 }

@@ -1,5 +1,6 @@
 //! What the kernel and the stages above it share about the points of [triggers](crate::trigger).
 
+use super::secrets::stands_for;
 use stormglass_core::system::Role;
 use stormglass_core::time::{Duration, Time};
 
@@ -35,7 +36,7 @@ impl Point {
     pub fn matches(self, trigger: &Trigger) -> bool {
         match (self, trigger) {
             (Point::Event(event, own), Trigger::Event { kind, name, .. }) => {
-                event == *kind && name.as_ref().is_none_or(|name| name == own)
+                event == *kind && name.as_ref().is_none_or(|name| stands_for(name, own))
             }
             (_, &Trigger::Step { kind, id, .. }) => self == Point::Step(kind, id),
             (_, &Trigger::Answer { operation, message }) => self == Point::Message(operation, message),

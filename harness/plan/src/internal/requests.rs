@@ -1,5 +1,7 @@
 //! The names of requests. A name has only words that say what is asked, and no arguments, which could be secrets.
 
+use super::secrets::stands_for;
+
 /// A verb of SQL counts if it begins within this many bytes. Extended queries name their statement first.
 const NEAR: usize = 40;
 const LONGEST: usize = 120;
@@ -57,7 +59,7 @@ pub fn begins_with(name: &str, wanted: &str) -> bool {
     let mut own = parts(name);
     parts(wanted).enumerate().all(|(index, wanted)| {
         own.next().is_some_and(|own| {
-            wanted == "*" || own == wanted || index == 0 && own.eq_ignore_ascii_case(wanted)
+            wanted == "*" || stands_for(wanted, own) || index == 0 && own.eq_ignore_ascii_case(wanted)
         })
     })
 }

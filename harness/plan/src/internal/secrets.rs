@@ -1,25 +1,25 @@
 //! Masks secrets in text for people.
 //!
 //! The list of secrets belongs to the process, because all its output must pass it, whichever scenario has named them. It is filled when
-//! the settings of real programs are read, and nothing is masked before that. No run and no check reads masked text.
+//! the settings of real programs are read, and nothing is masked before that. No check reads masked text.
 
+mod checksums;
 mod credentials;
 mod documents;
+mod index;
 mod occurrences;
 
 use std::borrow::Cow;
 use std::collections::BTreeSet;
-use std::sync::{PoisonError, RwLock};
+use std::sync::{OnceLock, PoisonError, RwLock};
 
-pub use credentials::{credentials_in, is_secret_name};
+pub(crate) use checksums::without_secret;
+pub use checksums::{checksum, is_checksum, stands_for};
+use credentials::credentials_in;
+use index::Index;
 
 /// What stands in the place of a secret.
 pub const MASK: &str = "***";
-/// A shorter secret would match by chance.
-const SHORTEST: usize = 4;
-/// The values of examples and switches. Masking them would protect nothing, and logs use them as ordinary words.
-const ORDINARY: &str = "admin default disabled enabled error example false guest local mariadb minio mongo mysql none null pass \
-                        password postgres postgresql rabbitmq redis root secret test token true trust unknown user";
 
 static KNOWN: RwLock<Option<Secrets>> = RwLock::new(None);
 
@@ -28,12 +28,12 @@ struct Secrets {
     values: BTreeSet<String>,
     /// The names that reports need, such as those of services.
     public: BTreeSet<String>,
+    index: OnceLock<Index>,
 }
 
-/// Masks these values from now on, and all credentials. Each line of a value is a secret of its own, because logs have single lines.
-pub fn add<'v>(values: impl IntoIterator<Item = &'v str>) {
-    let lines = values.into_iter().flat_map(str::lines).map(str::trim).filter(|line| is_distinctive(line));
-    change(|known| known.values.extend(lines.map(str::to_owned)));
+/// Masks these texts from now on, and all credentials. A text of fewer than four bytes is never found.
+pub fn add(values: impl IntoIterator<Item = String>) {
+    change(|known| known.values.extend(values));
 }
 
 /// Keeps this name readable even if a password is equal to it.
@@ -42,15 +42,19 @@ pub fn add_public(name: &str) {
 }
 
 fn change(change: impl FnOnce(&mut Secrets)) {
-    change(KNOWN.write().unwrap_or_else(PoisonError::into_inner).get_or_insert_default());
+    let mut known = KNOWN.write().unwrap_or_else(PoisonError::into_inner);
+    let known = known.get_or_insert_default();
+    let before = known.values.len() + known.public.len();
+    change(known);
+    if known.values.len() + known.public.len() > before {
+        known.index.take();
+    }
 }
 
-/// Whether a text that contains this value has most likely got it from the secret.
+/// Whether a text has a secret.
 #[must_use]
-pub fn is_distinctive(value: &str) -> bool {
-    let is_number = value.bytes().all(|byte| byte.is_ascii_digit());
-    value.len() >= SHORTEST + 2 * usize::from(is_number)
-        && !ORDINARY.split(' ').any(|word| word.eq_ignore_ascii_case(value))
+pub fn has_secret(text: &str) -> bool {
+    masked(text) != text
 }
 
 /// A plain text without its secrets.
@@ -70,7 +74,9 @@ pub fn masked_document(text: &str) -> Cow<'_, str> {
 impl Secrets {
     fn masked(&self, text: &str) -> String {
         let mut ranges = credentials_in(text);
-        ranges.extend(self.values.difference(&self.public).flat_map(|secret| occurrences::of(secret, text)));
+        let index =
+            self.index.get_or_init(|| Index::new(self.values.difference(&self.public).cloned().collect()));
+        ranges.extend(occurrences::of(index, text));
         ranges.sort_unstable_by_key(|range| range.start);
         let (mut masked, mut end) = (String::new(), 0);
         for range in ranges {
@@ -110,6 +116,21 @@ mod tests {
                 ("open the door", "open the door"),
             ],
         );
+    }
+
+    #[test]
+    fn a_secret_is_found_when_its_first_characters_are_escaped() {
+        check("<é a\\1", &[("&lt;%C3%A9+a%5C1", "***"), (r"\u003c\u00e9 a\\1", "***"), (r"<é a\1", "***")]);
+    }
+
+    #[test]
+    fn a_number_is_not_found_inside_of_another_one() {
+        check("80000000", &[("80000000 800000000000002", "*** 800000000000002")]);
+    }
+
+    #[test]
+    fn a_checksum_stands_only_for_its_text() {
+        assert!(stands_for(&checksum("a"), "a") && stands_for("a", "a") && !stands_for(&checksum("a"), "b"));
     }
 
     #[test]

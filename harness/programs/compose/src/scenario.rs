@@ -99,7 +99,7 @@ pub(crate) fn text(
     } else if stack::is_written(project) {
         notes.add("`x-stormglass` does not apply, because the scenario has no table [stack]".to_owned());
     }
-    variables::adopt(&mut params, environment, &project.variables.sources, mounts::secret_files(project))
+    variables::adopt(&mut params, environment, mounts::secret_files(project))
         .map_err(|problem| project.root.problem(&problem))?;
     if stack::is_written(project)
         && let Some(errors) = Settings::read(&params).err().and_then(|it| stack::diagnose(project, &it))

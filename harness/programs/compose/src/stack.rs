@@ -5,7 +5,7 @@ use std::path::PathBuf;
 
 use serde_json::Value as Json;
 use stormglass_files::Diagnostics;
-use stormglass_files::internal::variables::Form;
+use stormglass_files::internal::variables::{Form, Reference, Sources};
 use stormglass_plan::problem::Problem;
 use stormglass_plan::scenario::KnownFailure;
 use toml::{Table, Value as Toml};
@@ -178,7 +178,7 @@ fn description(project: &Project, has_entries: bool) -> Result<Option<PathBuf>> 
 /// YAML does not say which values are texts, so their keys do.
 fn converted(key: &str, node: &Node, group_of: fn(&str) -> String) -> Result<Toml> {
     Ok(match &node.value {
-        Value::List(_) | Value::Map(_) if key == "body" => json(node).to_string().into(),
+        Value::List(_) | Value::Map(_) if key == "body" => body(node),
         Value::List(items) => {
             items.iter().map(|it| converted("", it, group_of)).collect::<Result<Vec<_>>>()?.into()
         }
@@ -198,17 +198,40 @@ fn converted(key: &str, node: &Node, group_of: fn(&str) -> String) -> Result<Tom
     })
 }
 
-fn json(node: &Node) -> Json {
+/// A body of JSON. If it has variables, this is a reference with its value.
+fn body(node: &Node) -> Toml {
+    let value = json(node, &|node| node.name().to_owned()).to_string().into();
+    let Some(from) = sources_in(node).cloned() else { return value };
+    let written = |node: &Node| {
+        node.origin.as_ref().map_or_else(|| node.name().replace('$', "$$"), |it| it.written.clone())
+    };
+    let interpolate = json(node, &written).to_string();
+    Reference { interpolate, from, form: Form::Json, value: Some(value), ..Reference::default() }.into()
+}
+
+/// Where the variables in the values below a node come from, if they have any.
+fn sources_in(node: &Node) -> Option<&Sources> {
+    match &node.value {
+        Value::List(items) => items.iter().find_map(sources_in),
+        Value::Map(entries) => entries.iter().find_map(|(_, value)| sources_in(value)),
+        _ => node.origin.as_ref().map(|it| &it.sources),
+    }
+}
+
+/// `text_of` returns the text of a key or a string.
+fn json(node: &Node, text_of: &dyn Fn(&Node) -> String) -> Json {
     match &node.value {
         Value::Null => Json::Null,
-        Value::Text(text) => text.clone().into(),
+        Value::Text(_) => text_of(node).into(),
         Value::Plain(text) => text
             .parse()
             .ok()
             .filter(|it: &Json| it.is_number() || it.is_boolean())
-            .unwrap_or_else(|| text.clone().into()),
-        Value::List(items) => items.iter().map(json).collect(),
-        Value::Map(entries) => entries.iter().map(|(key, value)| (key.name(), json(value))).collect(),
+            .unwrap_or_else(|| text_of(node).into()),
+        Value::List(items) => items.iter().map(|it| json(it, text_of)).collect(),
+        Value::Map(entries) => {
+            entries.iter().map(|(key, value)| (text_of(key), json(value, text_of))).collect()
+        }
     }
 }
 

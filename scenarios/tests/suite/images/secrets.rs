@@ -94,7 +94,7 @@ fn a_kept_plan_looks_its_variables_up_again() {
     assert_clean(&plan);
     assert!(!plan.contains("dual-write"), "{plan}");
     for (dotenv, code, expected) in [
-        (DOTENV.to_owned(), 1, "error: dual-write in 1 postgres with *** *** *** redis://:***@db/1"),
+        (DOTENV.to_owned(), 1, "error: *** in 1 postgres with *** *** *** redis://:***@db/1"),
         (DOTENV.replace("dual-write", "other"), 1, "the variable BUG has another value"),
         (DOTENV.replace("BUG", "OTHER"), 1, "the variable BUG is missing, so its default applies"),
         (DOTENV.replace("made-up-word", "").replace("X=", "Y="), 2, "not set: PASSWORD (.env), X (.env)"),

@@ -2,7 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use super::secrecy::UNMISTAKABLE;
+use super::public::UNMISTAKABLE;
 
 /// Texts to search for, each with a value. Texts of fewer than [`UNMISTAKABLE`] bytes are never found.
 pub(super) struct Finder<'s, T> {

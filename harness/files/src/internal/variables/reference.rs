@@ -3,6 +3,7 @@
 use std::collections::BTreeMap;
 
 use serde::{Deserialize, Serialize};
+use stormglass_plan::internal::secrets;
 use toml::Value;
 
 use super::finder::Finder;
@@ -66,6 +67,8 @@ pub enum Form {
     EscapedValues,
     /// It is split into the escaped words of a command.
     Words,
+    /// The text is JSON, and its variables are inside of strings.
+    Json,
 }
 
 fn is_default<T: Default + PartialEq>(value: &T) -> bool {
@@ -78,13 +81,19 @@ pub(crate) fn is_reference(value: &Value) -> bool {
         && value.get("was").and_then(Value::as_table).is_some()
 }
 
+/// A text as it stands between the quotes of a string of JSON.
+pub(super) fn in_json(text: &str) -> String {
+    let quoted = serde_json::Value::from(text).to_string();
+    quoted[1..quoted.len() - 1].to_owned()
+}
+
 impl Form {
     /// `None` if a quote of a command is not closed.
     #[must_use]
     pub fn apply(self, text: &str) -> Option<Value> {
         Some(match self {
             Form::Escaped => escaped(text).into(),
-            Form::Verbatim | Form::EscapedValues => text.into(),
+            Form::Verbatim | Form::EscapedValues | Form::Json => text.into(),
             Form::Words => Vec::from_iter(words::split(text)?.0.iter().map(|word| escaped(word))).into(),
         })
     }
@@ -105,9 +114,11 @@ impl Reference {
         Reference { was, ..Reference::to(name, value, from, Form::Verbatim) }
     }
 
+    /// Whether a variable of it is a secret, or its value would be masked.
     #[must_use]
     pub fn has_secret(&self) -> bool {
-        self.was.values().any(|was| was == SECRET)
+        let words = self.value.iter().filter_map(Value::as_array).flatten().filter_map(Value::as_str);
+        self.was.values().any(|was| was == SECRET) || words.chain([self.text()]).any(secrets::has_secret)
     }
 
     pub(super) fn needs_variables(&self) -> bool {

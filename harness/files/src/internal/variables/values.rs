@@ -5,16 +5,16 @@ use std::cell::RefCell;
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::Path;
 use std::rc::Rc;
+use std::sync::Arc;
 
-use stormglass_core::random::mix;
 use stormglass_plan::internal::secrets;
 use toml::Value;
 
 use super::dotenv::{self, Definitions, Outer};
-use super::expansion::{Expansion, Variables};
-use super::finder::Finder;
-use super::reference::{EMPTY, Form, Reference, SECRET, Sources, UNSET};
-use super::secrecy::{self, UNMISTAKABLE};
+use super::expansion::{Expansion, Variables, name_in};
+use super::public::{Public, UNMISTAKABLE};
+use super::reference::{EMPTY, Form, Reference, SECRET, Sources, UNSET, in_json};
+use super::secrecy;
 use super::{Budget, MOST_BYTES};
 use crate::programs::braces::escaped;
 
@@ -44,6 +44,7 @@ pub(super) struct Values {
     environment: Rc<Scope>,
     scopes: BTreeMap<(Sources, Vec<String>), Rc<Scope>>,
     budget: Budget,
+    public: Arc<Public>,
     pub(super) missing: BTreeSet<String>,
     pub(super) differences: BTreeSet<String>,
     /// The secret variables that were used, by their values.
@@ -51,13 +52,14 @@ pub(super) struct Values {
 }
 
 impl Values {
-    pub(super) fn new(environment: Variables) -> Values {
+    pub(super) fn new(environment: Variables, public: Arc<Public>) -> Values {
         let own = Definitions { values: environment, ..Definitions::default() };
         Values {
             environment: Rc::new(Scope { own, ..Scope::default() }),
             scopes: BTreeMap::new(),
             // A project within its limit must fit, although a value counts here in its file, in its setting, and for its checksum.
             budget: Budget::of(4 * MOST_BYTES),
+            public,
             missing: BTreeSet::new(),
             differences: BTreeSet::new(),
             secrets: BTreeMap::new(),
@@ -84,6 +86,7 @@ impl Values {
             used.borrow_mut().insert(name.to_owned());
             value_of(name).map(|it| match reference.form {
                 Form::EscapedValues => Cow::from(escaped(it)),
+                Form::Json => Cow::from(in_json(it)),
                 _ => Cow::from(it),
             })
         };
@@ -95,28 +98,20 @@ impl Values {
             Some(name) => lookup(name).map(Cow::into_owned).ok_or_else(|| format!("`{name}` is not set")),
             None => Expansion { lookup: &lookup, unset: &mut unset, budget: &self.budget }.text(template, 0),
         };
-        let label = secrecy::label(path, parent);
-        let uses = only.map_or_else(|| secrecy::uses(template, label), |name| [(name, vec![label])].into());
+        let named = template.split('$').skip(1).map(|it| name_in(it.trim_start_matches('{')));
+        let named = BTreeSet::from_iter(named.chain(only));
         let mut used = used.take();
         used.extend(Vec::from_iter(used.iter().filter_map(|name| scope.parts(name)).flatten().cloned()));
         for name in used.into_iter().filter(|name| name != PROJECT) {
             let (was, value) = (before.get(&name).map(String::as_str), value_of(&name));
             self.budget.spend(name.len() + value.map_or(0, str::len))?;
-            let words_before = uses.get(&name[..]).map_or(&[][..], Vec::as_slice);
             let now = match value {
                 None => UNSET.to_owned(),
                 Some("") => EMPTY.to_owned(),
-                Some(value) if secrecy::has_credentials(value) => SECRET.to_owned(),
-                Some(value) if was == Some(SECRET) || secrecy::is_secret(&name, value, words_before) => {
-                    self.note_secret(&name, value, &reference.from);
-                    SECRET.to_owned()
-                }
-                Some(value) => {
-                    format!("{:02x}", value.bytes().fold(0, |hash, byte| mix(hash, byte.into())) >> 56)
-                }
+                Some(value) => self.note(&name, value, was == Some(SECRET), &reference.from),
             };
-            let is_needed = text.is_err() || unset.contains(&name) || words_before.is_empty();
-            match was.filter(|was| *was != now) {
+            let is_needed = text.is_err() || unset.contains(&name) || !named.contains(&name[..]);
+            match was.filter(|was| *was != now && value.is_none_or(|it| *was != secrecy::checksum(it))) {
                 None => false,
                 Some(_) if value.is_some() => {
                     self.differences.insert(format!("the variable {name} has another value"))
@@ -126,7 +121,6 @@ impl Values {
                     self.differences.insert(format!("the variable {name} is missing, so its default applies"))
                 }
             };
-            secrecy::register_credentials(value.unwrap_or_default());
             reference.was.insert(name, now);
         }
         if reference.from.env_files.is_empty()
@@ -145,27 +139,22 @@ impl Values {
             .ok_or_else(|| "with its variables, a quote of this command is not closed".to_owned())
     }
 
-    /// Notes the secret variables whose values are in this text, however they have got there.
-    pub(super) fn note_secrets_in(&mut self, text: &str, from: &Sources) -> Result<(), String> {
-        let scope = self.scope(from, None)?;
-        let all = std::iter::successors(Some(&scope), |it| it.outer.as_ref()).flat_map(|it| &it.own.values);
-        let named = BTreeMap::from_iter(all.filter(|(name, value)| secrecy::is_named_secret(name, value)));
-        let finder = Finder::new(named.into_iter().map(|(name, value)| (&value[..], (name, value))));
-        for (name, value) in BTreeSet::from_iter(finder.find(text).into_iter().map(|(_, found)| *found)) {
-            self.note_secret(name, value, &Sources { project: None, ..from.clone() });
-        }
-        Ok(())
-    }
-
-    fn note_secret(&mut self, name: &str, value: &str, from: &Sources) {
-        for (value, form) in [(value, Form::Verbatim), (&escaped(value), Form::EscapedValues)] {
-            secrecy::register_value(value);
-            if value.len() >= UNMISTAKABLE && secrets::is_distinctive(value) {
-                self.secrets
-                    .entry(value.to_owned())
-                    .or_insert_with(|| Reference { form, ..Reference::to_secret(name, value, from) });
+    /// Has the secrets in the value of a variable masked. Returns what a plan remembers about that value.
+    fn note(&mut self, name: &str, value: &str, is_declared: bool, from: &Sources) -> String {
+        let secrets = match is_declared {
+            true => secrecy::secrets_of_declared(value, &self.public),
+            false => self.public.secrets_in(value),
+        };
+        let is_secret = is_declared || !secrets.is_empty() && !secrecy::may_be_switch(value);
+        if !secrets.is_empty() && value.len() >= UNMISTAKABLE {
+            for (value, form) in [(value, Form::Verbatim), (&escaped(value), Form::EscapedValues)] {
+                let reference = || Reference { form, ..Reference::to_secret(name, value, from) };
+                self.secrets.entry(value.to_owned()).or_insert_with(reference);
             }
         }
+        // `explain` prints settings, in which braces are escaped.
+        secrets::add(secrets.into_iter().flat_map(|secret| [escaped(&secret), secret]));
+        if is_secret { SECRET.to_owned() } else { secrecy::checksum(value) }
     }
 
     /// `service` has the path and the content of the table `env` that the files in `env_files` belong to.

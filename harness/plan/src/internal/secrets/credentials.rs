@@ -1,16 +1,12 @@
 //! Recognises credentials by their place: in URLs, in headers, and after names such as `password`.
+//!
+//! No input has the tokens that programs create, or the Base64 of a login, so the list of secrets cannot have them.
 
 use std::ops::Range;
 
 /// The endings of names whose values are secret in any text.
 const ENDINGS: &str = "password passwd passphrase requirepass masterauth secret apikey api_key api-key secret_key access_key \
                        private_key access_token auth_token api_token refresh_token _pass";
-/// Further words that make a variable or an option secret.
-const WORDS: &str = "pass pw pwd key keys token tokens secrets auth authorization credential credentials creds salt cookie pepper \
-                     dsn webhook pat pin";
-/// The last words of names that only describe a secret.
-const DESCRIPTIONS: &str = "algorithm backend count dir enabled encryption expiry file header host id length method mode name \
-                            path port prefix provider size timeout ttl type uri url user username";
 const PARAMETERS: &str =
     "token auth sig signature pass pwd jwt x-amz-signature x-amz-credential x-amz-security-token";
 const HEADERS: &str = "authorization cookie -api-key -auth-token -vault-token -consul-token -security-token";
@@ -23,19 +19,8 @@ fn has_ending(list: &str, name: &str) -> bool {
     list.split(' ').any(|it| name.ends_with(it))
 }
 
-/// Whether the name of a variable or an option says that its value is secret.
-#[must_use]
-pub fn is_secret_name(name: &str) -> bool {
-    let name = name.to_ascii_lowercase();
-    let words = || name.rsplit(['_', '-', '.']);
-    let is_secret = |word| has(WORDS, word) || has_ending(ENDINGS, word) || has_ending("token pass", word);
-    let is_description = words().next().is_some_and(|last| has(DESCRIPTIONS, last));
-    name != "pwd" && words().any(is_secret) && (!is_description || name.contains("webhook"))
-}
-
 /// The places of the credentials in a text.
-#[must_use]
-pub fn credentials_in(text: &str) -> Vec<Range<usize>> {
+pub(super) fn credentials_in(text: &str) -> Vec<Range<usize>> {
     let (text, mut found) = (&text.to_ascii_lowercase(), Vec::new());
     for (index, sign) in text.match_indices([':', '=']) {
         let range = match text[index..].starts_with("://") {

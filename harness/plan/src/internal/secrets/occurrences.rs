@@ -1,28 +1,32 @@
-//! Finds a known secret in a text, also where it is escaped or cut short.
+//! Finds the known secrets in a text, also where they are escaped or cut short.
 
 use std::ops::Range;
 
-/// So many bytes of a secret count next to an ellipsis, and so many without one.
-const CUT: usize = 4;
-const FRAGMENT: usize = 12;
-/// A shorter secret counts only as a whole word.
-const INSIDE_OF_WORDS: usize = 8;
+use super::index::Index;
 
-pub(super) fn of(secret: &str, text: &str) -> Vec<Range<usize>> {
+/// So many bytes of a secret count next to an ellipsis, and so many without one.
+pub(super) const CUT: usize = 4;
+const FRAGMENT: usize = 12;
+/// A shorter secret, or a number, counts only as a whole word.
+const INSIDE_OF_WORDS: usize = 8;
+/// The characters with which another spelling of a character can begin.
+pub(super) const ESCAPES: [char; 5] = ['\\', '%', '&', '·', '+'];
+
+pub(super) fn of(index: &Index, text: &str) -> Vec<Range<usize>> {
     let mut found = Vec::new();
     for (start, _) in text.char_indices() {
         let (before, rest) = text.split_at(start);
         let follows_cut = before.ends_with('…') || before.ends_with("...");
         // The quoted bytes of a packet can begin anywhere in a secret.
-        let offsets = if follows_cut || before.ends_with('"') { secret.len() } else { 1 };
-        for (offset, _) in secret.char_indices().take(offsets) {
+        let insides = (follows_cut || before.ends_with('"')).then(|| index.insides(rest));
+        for (secret, offset) in index.beginnings(rest).chain(insides.into_iter().flatten()) {
             let (matched, len) = common_start(&secret[offset..], rest);
             if matched < CUT {
                 continue;
             }
             let after = &rest[len..];
             let counts = match (offset, offset + matched == secret.len()) {
-                (0, true) => matched >= INSIDE_OF_WORDS || is_whole_word(before, after),
+                (0, true) => matched >= INSIDE_OF_WORDS && !is_number(secret) || is_whole_word(before, after),
                 (0, false) => ["…", " …", "...", "\"…", "\"..."].iter().any(|it| after.starts_with(it)),
                 (_, reaches_end) => reaches_end && follows_cut,
             };
@@ -30,6 +34,10 @@ pub(super) fn of(secret: &str, text: &str) -> Vec<Range<usize>> {
         }
     }
     found
+}
+
+fn is_number(secret: &str) -> bool {
+    secret.bytes().all(|byte| byte.is_ascii_digit())
 }
 
 fn is_whole_word(before: &str, after: &str) -> bool {
@@ -40,9 +48,6 @@ fn is_whole_word(before: &str, after: &str) -> bool {
 
 /// How many bytes of the secret the text begins with, and how many bytes they take there.
 fn common_start(secret: &str, text: &str) -> (usize, usize) {
-    if secret.as_bytes()[0] != text.as_bytes()[0] && !text.starts_with(['\\', '%', '&', '·']) {
-        return (0, 0);
-    }
     // A backslash may be a part of the secret, or begin an escape. So several ends are possible.
     let (mut matched, mut ends) = (0, vec![0]);
     for letter in secret.chars() {
@@ -60,7 +65,7 @@ fn common_start(secret: &str, text: &str) -> (usize, usize) {
 
 /// The lengths of those spellings of a character with which the text begins.
 fn spellings(letter: char, text: &str) -> Vec<usize> {
-    if letter.is_ascii_alphanumeric() || !text.starts_with(['\\', '%', '&', '·', '+']) {
+    if letter.is_ascii_alphanumeric() || !text.starts_with(ESCAPES) {
         return Vec::from_iter(text.starts_with(letter).then_some(letter.len_utf8()));
     }
     let (plain, code) = (letter.to_string(), u32::from(letter));

@@ -7,6 +7,7 @@ use std::path::{Path, PathBuf};
 use std::sync::{Mutex, OnceLock, PoisonError};
 
 use stormglass_explore::internal::RealFiles;
+use stormglass_files::internal::variables;
 
 /// The end of the reason of a run that has met a changed file. All later runs of this process that read it are undecided too.
 pub const CHANGED: &str = "since an earlier run read it, so runs would not repeat; begin again";
@@ -41,7 +42,11 @@ pub(crate) fn note_change(what: &str, real: &Path) -> String {
 }
 
 pub(crate) fn note(real: &Path) {
-    READ.lock().unwrap_or_else(PoisonError::into_inner).insert(real.to_owned());
+    // The lock keeps other runs from printing what the file has before that is masked.
+    let mut read = READ.lock().unwrap_or_else(PoisonError::into_inner);
+    if read.insert(real.to_owned()) {
+        variables::note_read(real);
+    }
 }
 
 /// Adds the real files that runs of this process have read, each with its size and checksum.
