@@ -67,7 +67,7 @@ impl Keeping<'_> {
                 .filter(|(first, _)| first.contains(", seed "))
                 .map_or(&old[..], |it| it.1);
             (
-                format!("{title}{shape}\n{rest}"),
+                format!("{title}{}\n{rest}", plan_file::description(rest, &shape)),
                 report.digest,
                 failure_page(&Failure::new(&run.scenario, report, &replay)),
             )

@@ -85,5 +85,13 @@ pub fn minimized(title: &str, seed: Seed, minimized: &Minimized) -> String {
             format!("# The plan uses seed {}, because a smaller plan fails with it.\n", report.seed)
         }
     };
-    format!("{title}{}\n# {change}\n{other_seed}#\n{file}", signature.shape)
+    format!("{title}{}\n# {change}\n{other_seed}#\n{file}", description(file, &signature.shape))
+}
+
+/// How the first line of a plan describes its failure. The `shape` of a failure of real programs can quote them, so it is left out.
+pub(crate) fn description<'s>(plan: &str, shape: &'s str) -> &'s str {
+    match plan.lines().any(|line| line == "system = \"programs\"") {
+        true => "a replay shows the failure",
+        false => shape,
+    }
 }

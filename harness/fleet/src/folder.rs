@@ -9,6 +9,8 @@ use std::path::{Component, Path, PathBuf};
 
 use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
+use stormglass_explore::sweep::ABORT;
+use stormglass_files::programs::SYSTEM;
 use stormglass_plan::internal::secrets;
 use stormglass_report::Summary;
 use tempfile::Builder;
@@ -237,7 +239,11 @@ impl Folder {
     pub fn publish(&self, sweep: usize, seeds: &Range<u64>, result: &RangeResult) -> Result<(), FleetError> {
         let file = self.file(sweep, seeds, ".json");
         let unwritten = |file: &Path, error| FleetError::file(file, "written", error);
-        let result = &without_secrets(result).map_err(|error| unwritten(&file, error))?;
+        let mut result = result.clone();
+        if self.manifest.sweeps[sweep].request.scenario.system == SYSTEM {
+            withhold_texts(&mut result.outcome.summary);
+        }
+        let result = &without_secrets(&result).map_err(|error| unwritten(&file, error))?;
         match write_new(&file, result) {
             Err(error) if error.kind() == ErrorKind::AlreadyExists => {}
             written => return written.map_err(|error| unwritten(&file, error)),
@@ -309,6 +315,16 @@ impl Folder {
         }
         Ok(ranges)
     }
+}
+
+/// A failure of real programs can quote them, so its checksum tells it from others. `fleet report` replays it for the text.
+fn withhold_texts(summary: &mut Summary) {
+    for kind in summary.kinds.iter_mut().filter(|it| it.signature.check != ABORT) {
+        kind.signature.shape = secrets::checksum(&kind.signature.shape);
+    }
+    summary.kinds.sort_by(|one, other| one.signature.cmp(&other.signature));
+    summary.totals.withhold_kinds();
+    summary.totals.withhold_messages();
 }
 
 fn without_secrets(result: &RangeResult) -> io::Result<RangeResult> {

@@ -45,7 +45,7 @@
 //! |---|---|
 //! | `manifest.json` | the scenarios, their seeds, and the build |
 //! | `inputs.json` | only for real programs: the size and checksum of the files that they read |
-//! | `results/lock/storm/0-20.json` | the result of the seeds from 0 to before 20: totals, and the first seeds of each kind of failure |
+//! | `results/lock/storm/0-20.json` | the result of the seeds from 0 to before 20: totals, and the first seeds of each kind of failure; for real programs, a kind is a checksum |
 //! | `logs/` | the output of workers on Slurm |
 //!
 //! Nothing else is needed to continue or to report. To run a range again, remove its file.

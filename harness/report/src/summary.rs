@@ -19,6 +19,7 @@ use stormglass_explore::internal::Identity;
 use stormglass_explore::shrink::Signature;
 use stormglass_explore::sweep::ABORT;
 use stormglass_plan::effect::Effect;
+use stormglass_plan::internal::secrets;
 use stormglass_plan::kind::Kind;
 
 use crate::figures::Figures;
@@ -210,8 +211,10 @@ impl FailureKind {
             Report::without_result(seed, Violation::new(check, &signature.shape))
         } else {
             let mut report = replay(seed)?;
-            let is_stored =
-                |report: &Report| Identity::of_report(report).is_some_and(|it| it.stored() == signature);
+            let is_stored = |report: &Report| {
+                let own = Identity::of_report(report).map(|it| it.stored());
+                own.is_some_and(|it| it.check == *check && secrets::stands_for(&signature.shape, &it.shape))
+            };
             // A sweep that expects its violations, or one of an older release, has stored no needs.
             if !is_stored(&report) {
                 report.diagnosis = None;
@@ -224,6 +227,10 @@ impl FailureKind {
                         seeds,
                         more: first,
                     });
+                }
+                // The checksum is of masked text, and this process can know more secrets than the one that has stored it.
+                Some(violation) if violation.check == *check && secrets::is_checksum(&signature.shape) => {
+                    report
                 }
                 // Older summaries have only the form of the message.
                 Some(violation) if Signature::of(violation) == signature => report,

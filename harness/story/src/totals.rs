@@ -9,6 +9,7 @@ use stormglass_core::reach::Subject;
 use stormglass_explore::Report;
 use stormglass_explore::report::SearchCounts;
 use stormglass_plan::diagnosis::BeyondPromise;
+use stormglass_plan::internal::secrets;
 
 use crate::code::Visits;
 
@@ -117,18 +118,34 @@ impl Totals {
         evidence.into_iter().for_each(|(key, it)| self.evidence.entry(key).or_default().merge(it));
         reached.into_iter().for_each(|(key, runs)| *self.reached.entry(key).or_default() += runs);
         code.into_iter().for_each(|(key, it)| self.code.entry(key).or_default().merge(&it));
-        for (kind, BeyondGroup { first, seeds }) in beyond_promise {
-            let own = self
-                .beyond_promise
-                .entry(kind)
-                .or_insert_with(|| BeyondGroup { first: first.clone(), seeds: 0 });
-            own.seeds += seeds;
-            if first.seed < own.first.seed {
-                own.first = first;
-            }
-        }
+        beyond_promise.into_iter().for_each(|(kind, group)| self.add_beyond(kind, group));
         self.search.add(search);
         self.has_block |= has_block;
+    }
+
+    /// Names each kind of failure beyond the promise by its checksum, because a kind can quote a real program.
+    pub fn withhold_kinds(&mut self) {
+        for (kind, group) in
+            Vec::from_iter(self.beyond_promise.extract_if(.., |kind, _| !secrets::is_checksum(kind)))
+        {
+            self.add_beyond(secrets::checksum(&secrets::masked(&kind)), group);
+        }
+    }
+
+    /// Removes their messages, for the same reason.
+    pub fn withhold_messages(&mut self) {
+        for group in self.beyond_promise.values_mut() {
+            "a replay shows the failure".clone_into(&mut group.first.message);
+        }
+    }
+
+    fn add_beyond(&mut self, kind: String, BeyondGroup { first, seeds }: BeyondGroup) {
+        let own =
+            self.beyond_promise.entry(kind).or_insert_with(|| BeyondGroup { first: first.clone(), seeds: 0 });
+        own.seeds += seeds;
+        if first.seed < own.first.seed {
+            own.first = first;
+        }
     }
 }
 

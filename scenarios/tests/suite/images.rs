@@ -10,6 +10,7 @@ mod networks;
 mod outages;
 mod outside;
 mod parts;
+mod planted_secrets;
 mod privileges;
 mod released;
 mod secrets;

@@ -96,6 +96,7 @@ impl Hunt {
             stop: search.is_over(),
         };
         explainer.review(&mut record.causes, has_changed)?;
+        record.waiting.iter_mut().try_for_each(|find| explainer.restore(find))?;
         let mut progress = progress::Progress::new(std::time::Duration::from_secs(10));
         let mut patience = crate::sweeps::patience(&stoppable);
         loop {
@@ -104,13 +105,13 @@ impl Hunt {
             if let Some(real_files) = real_files {
                 record.add_files(real_files, &loaded.scenario);
             }
-            record.save(&folder)?;
+            record.save(&folder, &loaded.scenario)?;
             for find in std::mem::take(&mut record.waiting) {
                 if let Some(cause) = explainer.add(&find, &mut record.causes)? {
                     notice(&format!("found {cause}"));
                 }
             }
-            record.save(&folder)?;
+            record.save(&folder, &loaded.scenario)?;
             if has_ended {
                 break;
             }

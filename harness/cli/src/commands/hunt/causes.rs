@@ -51,9 +51,12 @@ pub(super) struct Find {
     /// For the first failure of a cause, the needs are those of its minimized plan if it needs less.
     #[serde(default)]
     diagnosis: Option<Diagnosis>,
+    /// Whether its texts were left out of the record, so that its seed must run again.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    is_withheld: bool,
 }
 
-#[derive(Serialize, Deserialize)]
+#[derive(Clone, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub(super) struct Cause {
     pub(super) first: Find,
@@ -96,7 +99,19 @@ impl Find {
             identity,
             faults: sorts(report),
             diagnosis: report.diagnosis.clone(),
+            is_withheld: false,
         })
+    }
+
+    /// Removes the texts that can quote a program.
+    pub(super) fn withhold(&mut self) {
+        if let Some(identity) = self.identity.take() {
+            self.symptom = identity.stored().check;
+        }
+        if let Some(diagnosis) = &mut self.diagnosis {
+            (diagnosis.known, diagnosis.translated) = (Vec::new(), Vec::new());
+        }
+        self.is_withheld = self.is_violation;
     }
 
     /// What it needs beyond everyday faults, if that is known.
@@ -134,6 +149,12 @@ fn sorts(report: &Report) -> BTreeSet<String> {
 }
 
 impl Cause {
+    /// Removes the texts that can quote a program. The next part of the hunt gets them from a replay.
+    pub(super) fn withhold(&mut self) {
+        self.first.withhold();
+        self.page.clear();
+    }
+
     fn has_absorbed(&self, find: &Find) -> bool {
         find.hazards().is_some_and(|hazards| self.apparent_needs.contains(&hazards))
     }
@@ -186,6 +207,7 @@ impl Explainer<'_> {
             let saved =
                 saved.map(|source| SingleRun::saved(self.app.console(), &name, &source)).transpose()?;
             let case = saved.as_ref().map_or(self.case, |saved| &*saved.case);
+            self.restore(&mut cause.first)?;
             if has_changed {
                 let again = Find::of(&self.run(case, cause.first.seed)?);
                 // A minimized plan loses its failure more easily than its seed does.
@@ -208,9 +230,43 @@ impl Explainer<'_> {
             if !cause.is_finished {
                 self.minimize(case, &mut cause)?;
             }
+            if cause.page.is_empty() {
+                cause.page = self.replayed_page(case, &cause.first, saved.is_some())?;
+            }
             causes.push(cause);
         }
         Ok(())
+    }
+
+    /// Gives a failure the texts back that were withheld from the record.
+    pub(super) fn restore(&self, find: &mut Find) -> Result<(), UsageError> {
+        if !std::mem::take(&mut find.is_withheld) {
+            return Ok(());
+        }
+        let mut report = self.run(self.case, find.seed)?;
+        self.case.diagnose(&mut report);
+        if let Some(again) = Find::of(&report).filter(|it| it.check == find.check) {
+            (find.symptom, find.identity) = (again.symptom, again.identity);
+            if let Some((own, again)) = find.diagnosis.as_mut().zip(again.diagnosis) {
+                (own.known, own.translated) = (again.known, again.translated);
+            }
+        }
+        Ok(())
+    }
+
+    /// The page of a failure from a new run. `is_saved` says that the case is that of its minimized plan.
+    fn replayed_page(&self, case: &dyn Case, find: &Find, is_saved: bool) -> Result<String, UsageError> {
+        let mut report = self.run(case, find.seed)?;
+        report.diagnosis = find.diagnosis.clone().or(report.diagnosis);
+        case.diagnose(&mut report);
+        let of_file =
+            |command| is_saved.then(|| self.app.console().caller.line_for(command, &self.file(find)));
+        let of_seed = || self.app.line(&format!("replay {} --seed {}", self.loaded.called, find.seed));
+        let (replay, keep) = (of_file("replay").unwrap_or_else(of_seed), of_file("keep"));
+        Ok(failure_page(&Failure {
+            keep: keep.as_deref(),
+            ..Failure::new(&self.loaded.scenario, &report, &replay)
+        }))
     }
 
     /// Counts a failure for its cause. Returns the cause if it is new.
@@ -275,11 +331,7 @@ impl Explainer<'_> {
         else {
             cause.is_finished = has_time || check.is_none();
             if cause.page.is_empty() {
-                let replay = self.app.line(&format!("replay {} --seed {seed}", self.loaded.called));
-                let mut report = self.run(case, seed)?;
-                report.diagnosis = cause.first.diagnosis.clone().or(report.diagnosis);
-                case.diagnose(&mut report);
-                cause.page = failure_page(&Failure::new(scenario, &report, &replay));
+                cause.page = self.replayed_page(case, &cause.first, cause.has_plan && file.exists())?;
             }
             return Ok(());
         };

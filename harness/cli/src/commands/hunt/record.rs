@@ -11,6 +11,7 @@ use stormglass_core::random::{Seed, mix};
 use stormglass_explore::Case;
 use stormglass_explore::internal::RealFiles;
 use stormglass_files::internal::variables;
+use stormglass_files::programs::SYSTEM;
 use stormglass_plan::internal::secrets;
 use stormglass_plan::scenario::Scenario;
 use stormglass_report::{Summary, Tally};
@@ -22,7 +23,7 @@ use crate::files;
 const FORMAT: u32 = 2;
 const FILE: &str = "hunt.json";
 
-#[derive(Serialize, Deserialize)]
+#[derive(Clone, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub(super) struct Record {
     format: u32,
@@ -149,8 +150,18 @@ impl Record {
         has_changed
     }
 
-    pub(super) fn save(&self, folder: &Path) -> Result<(), UsageError> {
-        let (file, text) = (folder.join(FILE), serde_json::to_string(self).expect("all keys are text"));
+    /// Saves it without what real programs have printed or answered.
+    pub(super) fn save(&mut self, folder: &Path, scenario: &Scenario) -> Result<(), UsageError> {
+        let mut stored = self.clone();
+        if scenario.system == SYSTEM {
+            // New failures must join those that an earlier part of the hunt has stored.
+            self.summary.totals.withhold_kinds();
+            stored.summary.totals.clone_from(&self.summary.totals);
+            stored.summary.totals.withhold_messages();
+            stored.causes.iter_mut().for_each(Cause::withhold);
+            stored.waiting.iter_mut().for_each(Find::withhold);
+        }
+        let (file, text) = (folder.join(FILE), serde_json::to_string(&stored).expect("all keys are text"));
         files::replace_quickly(&file, &secrets::masked_document(&text))
             .map_err(|error| files::not_written(&file, &error))
     }

@@ -30,8 +30,18 @@ use plans::Setting;
 /// Looks into a run of the system.
 pub(crate) type Observe = fn(&mut dyn Simulation) -> Option<Observed>;
 
+/// The sentences of a rehearsal for the report. They quote what programs have printed and answered, so no plan has them.
+#[derive(Clone, Default)]
+pub(crate) struct Notes {
+    /// What was guessed.
+    pub(crate) guesses: Vec<String>,
+    /// What cannot be measured.
+    pub(crate) gaps: Vec<String>,
+}
+
 pub(crate) struct StackSurvey {
     observe: Observe,
+    notes: Notes,
     design: OnceLock<Option<Design>>,
     /// Whether the users fail in the end although there is no fault.
     wears_out: OnceLock<bool>,
@@ -45,13 +55,13 @@ struct Run {
 }
 
 impl StackSurvey {
-    pub(crate) const fn new(observe: Observe) -> StackSurvey {
-        StackSurvey { observe, design: OnceLock::new(), wears_out: OnceLock::new() }
+    pub(crate) const fn new(observe: Observe, notes: Notes) -> StackSurvey {
+        StackSurvey { observe, notes, design: OnceLock::new(), wears_out: OnceLock::new() }
     }
 
     fn design(&self, lab: &dyn Lab) -> Option<&Design> {
         let run = |plan: &_, shared| self.observe(lab, plan, shared);
-        self.design.get_or_init(|| Design::new(lab.calm_plan()?, &run)).as_ref()
+        self.design.get_or_init(|| Design::new(lab.calm_plan()?, self.notes.clone(), &run)).as_ref()
     }
 
     fn observe(

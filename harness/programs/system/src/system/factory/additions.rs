@@ -7,16 +7,18 @@ use stormglass_plan::workload::Workload;
 use toml::{Table, Value};
 
 use super::programs::Programs;
+use crate::system::survey::Notes;
 use crate::system::workloads::kind::WORKLOAD;
 use crate::system::workloads::stack;
 
 /// Gives a stack what its rehearsal has found. Its users or its suite are the workload of its storms, unless it has test commands.
+/// Returns the notes of the rehearsal, which the scenario does not get.
 pub(super) fn add_users(
     programs: &Programs,
     rehearsed: Option<Rehearsed>,
     has_commands: bool,
     scenario: &mut OpenScenario,
-) -> Result<(), Problem> {
+) -> Result<Notes, Problem> {
     let written = &programs.settings.stack.as_ref().expect("it is a stack").written;
     if has_commands && written.test.is_some() {
         return Err(Problem::new(
@@ -43,15 +45,7 @@ pub(super) fn add_users(
     }
     if !rehearsed.has_users() && rehearsed.suite.is_none() && !has_commands {
         scenario.params.remove("stack");
-        if !rehearsed.gaps.is_empty() || !rehearsed.guesses.is_empty() {
-            let gaps = [rehearsed.gaps, rehearsed.guesses].concat();
-            set(
-                &mut scenario.params,
-                "stack",
-                Value::try_from(Rehearsed { gaps, ..Rehearsed::default() }).expect("it is a table"),
-            );
-        }
-        return Ok(());
+        return Ok(Notes { guesses: Vec::new(), gaps: [rehearsed.gaps, rehearsed.guesses].concat() });
     }
     let has_own_network = scenario.network.is_some() || scenario.disk.sync.is_some();
     set(&mut scenario.params, "has-own-network", has_own_network.into());
@@ -63,7 +57,7 @@ pub(super) fn add_users(
         scenario.phases.finish = scenario.phases.finish.max(stack::LONGEST_JUDGING);
         turn_off_recovers(scenario);
     }
-    Ok(())
+    Ok(Notes { guesses: rehearsed.guesses, gaps: rehearsed.gaps })
 }
 
 /// A test command or the check of a stack may take as long as it likes.

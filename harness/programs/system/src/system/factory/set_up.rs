@@ -36,6 +36,7 @@ use crate::system::checks::monitors;
 use crate::system::host::cluster_state::ClusterState;
 use crate::system::nodes::ProgramNode;
 use crate::system::settings::group::Group;
+use crate::system::survey::Notes;
 use crate::system::workloads::commands;
 use crate::system::workloads::kind::{WORKLOAD, WorkloadKind};
 
@@ -71,10 +72,12 @@ impl Start {
     }
 }
 
-pub(crate) fn complete(scenario: &mut Scenario) -> Result<(), Problem> {
+/// Returns the notes of the rehearsal, if the scenario has a stack.
+pub(crate) fn complete(scenario: &mut Scenario) -> Result<Notes, Problem> {
     let programs = Programs::read(&scenario.params)?;
     let has_commands = add_commands(&programs, scenario)?;
     let is_measured = is_measured(&programs, scenario);
+    let mut notes = Notes::default();
     if is_measured || programs.settings.stack.is_some() {
         let start = measure(scenario)?;
         if is_measured {
@@ -84,13 +87,13 @@ pub(crate) fn complete(scenario: &mut Scenario) -> Result<(), Problem> {
             set(&mut scenario.params, "lacks-roles", true.into());
         }
         if programs.settings.stack.is_some() {
-            add_users(&programs, start.rehearsed, has_commands, scenario)?;
+            notes = add_users(&programs, start.rehearsed, has_commands, scenario)?;
         }
     }
     if is_measured || has_commands {
         set(&mut scenario.params, "holds-faults", true.into());
     }
-    Ok(())
+    Ok(notes)
 }
 
 /// The same for a scenario whose nodes share no state.

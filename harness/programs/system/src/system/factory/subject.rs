@@ -26,6 +26,7 @@ use stormglass_kernel::internal::Director;
 use stormglass_plan::change::Change;
 use stormglass_plan::configure::Configuration;
 use stormglass_plan::configure::SettingsSchema;
+use stormglass_plan::internal::secrets;
 use stormglass_plan::operation::Op;
 use stormglass_plan::plan::Plan;
 use stormglass_plan::problem::Problem;
@@ -49,7 +50,7 @@ use crate::system::settings::promises::Promises;
 use crate::system::settings::system::SystemSettings;
 use crate::system::settings::test::TestCode;
 use crate::system::survey::observed::Observed;
-use crate::system::survey::{StackSurvey, story};
+use crate::system::survey::{Notes, StackSurvey, story};
 use crate::system::workloads::draw::EVENTUAL;
 use crate::system::workloads::kind::{WORKLOAD, WorkloadKind};
 use crate::system::workloads::operation::{Answer, Operation};
@@ -196,8 +197,9 @@ impl Subject for AnyWorkload {
                 .insert("accounts".to_owned(), i64::try_from(bank.accounts).unwrap_or(i64::MAX).into());
         }
         let promises = Settings::read(&scenario.params).and_then(|settings| Promises::new(&settings));
+        let mut notes = Notes::default();
         if promises.is_ok_and(|it| it.shares_state || it.workload == WorkloadKind::Commands) {
-            set_up::complete(&mut scenario)?;
+            notes = set_up::complete(&mut scenario)?;
         } else {
             set_up::fit_to_patterns(&mut scenario)?;
         }
@@ -207,10 +209,15 @@ impl Subject for AnyWorkload {
         {
             table.insert(EVENTUAL.to_owned(), true.into());
         }
-        let case = self.with_settings(&scenario.params).case(&scenario)?;
+        let subject = self.with_settings(&scenario.params);
+        // Tools read the names of checks, and a variable may switch on a bug that has the same name.
+        subject.checks().iter().for_each(|check| secrets::add_public(&check.name));
+        let case = subject.case(&scenario)?;
         let settings = Settings::read(&scenario.params)?;
-        let Some(rehearsed) = settings.set_up.stack else { return Ok(case) };
-        let mut warnings = rehearsed.gaps;
+        if settings.set_up.stack.is_none() && notes.gaps.is_empty() {
+            return Ok(case);
+        }
+        let mut warnings = notes.gaps.clone();
         // An experiment has phases of its own.
         let has_survey = settings.stack.is_some() && settings.change.is_empty() && scenario.faults.is_empty();
         if settings.stack.is_some() && !has_survey {
@@ -219,7 +226,7 @@ impl Subject for AnyWorkload {
                     .to_owned(),
             );
         }
-        Ok(with_survey(case, has_survey.then(|| Box::new(StackSurvey::new(observe)) as _), &warnings))
+        Ok(with_survey(case, has_survey.then(|| Box::new(StackSurvey::new(observe, notes)) as _), &warnings))
     }
 
     fn saved_case(&self, source: &Source) -> Result<Box<dyn Case>, Diagnostics> {

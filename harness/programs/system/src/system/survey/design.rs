@@ -8,6 +8,7 @@ use stormglass_files::programs::{Settings, Stack};
 use stormglass_plan::latency::Latency;
 use stormglass_plan::plan::{Network, OpenPlan};
 
+use super::Notes;
 use super::observed::Observed;
 use super::plans::{Driver, Setting};
 use super::{cells, map, tries};
@@ -33,14 +34,14 @@ pub(super) struct Design {
 }
 
 impl Design {
-    pub(super) fn new(mut calm: OpenPlan, run: Run<'_>) -> Option<Design> {
+    pub(super) fn new(mut calm: OpenPlan, notes: Notes, run: Run<'_>) -> Option<Design> {
         let settings = Settings::read(&calm.params).ok()?;
         let (stack, rehearsed) = settings.stack.as_ref().zip(settings.set_up.stack.as_ref())?;
         if calm.topology.is_none() && !settings.set_up.has_own_network {
             (calm.network, calm.disk.sync) = (Network::default(), Latency::Constant(SYNC));
             calm.network.link.latency = Latency::Constant(LATENCY);
         }
-        let (guesses, gaps) = (rehearsed.guesses.clone(), rehearsed.gaps.clone());
+        let Notes { guesses, gaps } = notes;
         let overview = Resilience {
             guesses,
             gaps,

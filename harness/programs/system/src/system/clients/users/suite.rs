@@ -2,6 +2,7 @@
 
 use stormglass_core::time::{Duration, Time};
 use stormglass_explore::internal::resilience::TestResult;
+use stormglass_plan::internal::secrets::stands_for;
 use stormglass_subject::internal::log_lines::stable_words;
 
 use super::findings::{Findings, check};
@@ -55,7 +56,7 @@ fn unusual_error<'s>(pass: &Pass, state: &'s StackState, step: &Step<'_>) -> Opt
     let usual = step.rehearsed.suite.as_ref().map_or(&[][..], |suite| &suite.usual_errors);
     errors_of(pass, state, step.member)
         .into_iter()
-        .find(|call| call.error_class().is_some_and(|it| !usual.contains(&it)))
+        .find(|call| call.error_class().is_some_and(|error| !usual.iter().any(|it| stands_for(it, &error))))
 }
 
 /// The name of a container that is down is unknown, and the wiretap sees no call then.
@@ -166,7 +167,7 @@ impl Attempts {
         let is_as_rehearsed = may_fail
             && pass.exit.is_some()
             && error.is_none_or(|call| call.failure().is_none())
-            && pass.failed_tests().all(|(name, _)| !suite.repeating.iter().any(|it| it == name));
+            && pass.failed_tests().all(|(name, _)| !suite.repeating.iter().any(|it| stands_for(it, name)));
         // A first pass that fails without an error has a wrong result, which a second one could only hide.
         if pass.has_passed() || is_as_rehearsed {
             findings.judged(check::SUITE_RECOVERS, 1);

@@ -3,6 +3,7 @@
 use stormglass_core::time::{Duration, Time};
 use stormglass_files::programs::rehearsed::{Rehearsed, Visit};
 use stormglass_files::programs::{Entry, UserRequest};
+use stormglass_plan::internal::secrets::has_secret;
 use stormglass_plan::problem::Problem;
 
 use super::stage::Stage;
@@ -237,7 +238,12 @@ impl Rehearsal<'_, '_> {
             let Some(path) = open.get(index).filter(|_| found.len() < MOST_PAGES).cloned() else { break };
             match self.judged(entry, &page(&path), if index == 0 { 500 } else { 400 }) {
                 Ok(answer) => {
-                    for link in links(&answer) {
+                    // A plan has the path of each page.
+                    let (secret, links): (Vec<_>, _) =
+                        links(&answer).into_iter().partition(|it| has_secret(it));
+                    let guess = secret.first().map(|link| format!("the link `{link}` is not followed, because it has a masked value; it can be written under `requests`"));
+                    guesses.extend(guess.filter(|it| !guesses.contains(it)));
+                    for link in links {
                         open.extend((!open.contains(&link)).then_some(link));
                     }
                     found.push(Visit {

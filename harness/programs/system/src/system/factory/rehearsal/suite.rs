@@ -4,6 +4,7 @@ use std::collections::BTreeSet;
 
 use stormglass_core::time::Duration;
 use stormglass_files::programs::rehearsed::{Rehearsed, Suite};
+use stormglass_plan::internal::secrets::checksum;
 use stormglass_plan::problem::Problem;
 
 use super::stage::Stage;
@@ -45,7 +46,7 @@ pub(super) fn rehearse(stage: &mut Stage<'_>, rehearsed: &mut Rehearsed) -> Resu
     let errors = [&first].into_iter().chain(&second).flat_map(|pass| {
         Vec::from_iter(errors_of(pass, stage.state(), &member).into_iter().filter_map(Call::error_class))
     });
-    let usual_errors = BTreeSet::from_iter(errors).into_iter().collect();
+    let usual_errors = BTreeSet::from_iter(errors).iter().map(|error| checksum(error)).collect();
     let repeats = second.as_ref().is_some_and(Pass::has_passed);
     let passed = second.iter().flat_map(|it| &it.tests).filter(|(_, failure)| !repeats && failure.is_none());
     if !repeats {
@@ -59,7 +60,7 @@ pub(super) fn rehearse(stage: &mut Stage<'_>, rehearsed: &mut Rehearsed) -> Resu
         lasts,
         repeats,
         usual_errors,
-        repeating: passed.map(|(name, _)| name.clone()).collect(),
+        repeating: passed.map(|(name, _)| checksum(name)).collect(),
     }))
 }
 
