@@ -13,6 +13,8 @@ use toml::{Table, Value};
 
 /// The written faults. They do not replace those of the plan.
 pub(super) const FAULTS: &str = "fault";
+/// These keys of real programs change no run: the list of secret variables, and the sentences of a rehearsal in an older file.
+const NO_SETTINGS: [&str; 3] = ["variables.secrets", "set-up.stack.gaps", "set-up.stack.guesses"];
 
 /// The checksums, in tables that are nested like the settings.
 pub(super) fn checksums(scenario: &OpenScenario) -> Table {
@@ -30,6 +32,7 @@ pub(super) fn follow(plan: &mut OpenPlan, scenario: &OpenScenario, then: &Table)
         }
     }
     merge(&mut plan.params, &table(then, "params"), &table(&now, "params"), "", &mut paths);
+    paths.retain(|path| !NO_SETTINGS.contains(&&path[..]));
     let mut has_changed = |key: &str| {
         let has_changed = now.get(key).map(checksum).as_ref() != then.get(key);
         paths.extend(has_changed.then(|| key.to_owned()));

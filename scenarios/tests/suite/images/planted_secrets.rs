@@ -171,6 +171,8 @@ fn a_kept_failure_has_nothing_that_a_program_has_said() {
     project.run(&format!("keep compose.yaml --seed {SEED} --name leak"), &[0]);
     assert!(project.search_files().contains("snapshots/regressions/leak.toml"));
     project.run("replay snapshots/regressions/leak.toml", &[1]);
+    let report = project.run("run --kept", &[1]);
+    assert!(!report.contains("follows its scenario in"), "{report}");
 }
 
 #[test]
@@ -199,11 +201,13 @@ fn a_trigger_on_a_request_with_a_secret_still_finds_it() {
     let fault = r#"fault = [{ at = "10s", lasts = "1s", after = { event = { kind = "request", name = "POST /services/*/madeuphook" } }, inject = { pause = { target = "n1" } } }]"#;
     project.write(
         "hook.toml",
-        &format!("name = \"hook\"\nabout = \"A pause.\"\nextends = \"compose.yaml\"\nphases.warm-up = \"5s\"\n{fault}"),
+        &format!("name = \"hook\"\nabout = \"A pause.\"\nextends = \"compose.yaml\"\nphases.warm-up = \"5s\"\n{fault}\n[stack]"),
     );
     project.run("explain hook.toml --seed 0 --save out/plan.toml", &[0]);
     assert!(project.search_files().contains("plan.toml"));
     assert_eq!(project.digest("out/plan.toml"), project.digest("hook.toml --seed 0"));
+    let trace = project.run("replay out/plan.toml --trace", &[0, 1]);
+    assert!(trace.contains("fault pause"), "{trace}");
 }
 
 /// Its only service says a secret, and exits.

@@ -27,7 +27,7 @@ pub(super) fn written_words(params: &Table, resolved: &[(Vec<String>, Reference)
             _ if is_reference(value) => public.add(value["interpolate"].as_str().unwrap_or_default()),
             Value::String(text) => public.add(text),
             Value::Array(items) => {
-                open.extend(items.iter().enumerate().map(|(index, it)| (below(index.to_string()), it)))
+                open.extend(items.iter().enumerate().map(|(index, it)| (below(index.to_string()), it)));
             }
             Value::Table(table) => open.extend(table.iter().map(|(key, it)| (below(key.clone()), it))),
             _ => {}

@@ -211,7 +211,7 @@ impl Subject for AnyWorkload {
         }
         let subject = self.with_settings(&scenario.params);
         // Tools read the names of checks, and a variable may switch on a bug that has the same name.
-        subject.checks().iter().for_each(|check| secrets::add_public(&check.name));
+        subject.checks().iter().for_each(|check| secrets::add_public(check.name));
         let case = subject.case(&scenario)?;
         let settings = Settings::read(&scenario.params)?;
         if settings.set_up.stack.is_none() && notes.gaps.is_empty() {
