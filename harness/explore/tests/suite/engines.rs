@@ -25,7 +25,7 @@ struct Mirror<const BUILT: bool>;
 impl<const BUILT: bool> Engine for Mirror<BUILT> {
     const NAME: &'static str = if BUILT { "mirror" } else { "unbuilt" };
     fn lacks(&self, kind: Kind) -> Option<&'static str> {
-        (kind == Kind::Pause).then_some("the test engine has no pauses")
+        matches!(kind, Kind::Pause | Kind::Only).then_some("the test engine has no pauses")
     }
     fn unavailable(&self) -> Option<&'static str> {
         if BUILT { None } else { Some("its flag was left out") }
@@ -108,9 +108,9 @@ fn a_fault_that_the_engine_cannot_inject_is_rejected() {
     );
 }
 
-/// An engine that was written before a kind of fault existed rejects it, and its storms go without it.
+/// An engine rejects a written fault of a kind that it lacks, and its storms go without that kind.
 #[test]
-fn an_engine_lacks_the_kinds_that_are_newer_than_itself() {
+fn storms_go_without_the_kinds_that_their_engine_lacks() {
     let only = Only::message("Ask", Fault::loss(Ratio::from_percent(10)));
     let problem = case(Some(only.into())).on("mirror").unwrap().run(Seed(1), Tracing::Off).err().unwrap();
     assert!(problem.to_string().contains("only cannot be injected on mirror"), "{problem}");
