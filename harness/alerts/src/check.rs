@@ -9,7 +9,7 @@ use stormglass_core::time::{Duration, Time};
 use stormglass_core::verdict::{Verdict, Violation};
 use stormglass_explore::Case;
 use stormglass_explore::report::{ALERTS, Line};
-use stormglass_plan::alerts::OpenAlerts;
+use stormglass_plan::alerts::Alerts;
 use stormglass_plan::problem::Problem;
 use stormglass_plan::scenario::{Expect, Scenario};
 
@@ -28,7 +28,7 @@ const DEFAULT_INTERVAL: Duration = Duration::from_secs(1);
 /// Alerting rules, and what a scenario asserts about them.
 #[derive(Clone)]
 pub struct AlertCheck {
-    alerts: OpenAlerts,
+    alerts: Alerts,
     fixed_labels: Vec<&'static str>,
     interval: Duration,
     file: PathBuf,

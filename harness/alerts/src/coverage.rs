@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use stormglass_plan::alerts::OpenExpectedAlert;
+use stormglass_plan::alerts::ExpectedAlert;
 
 use crate::rules::{ALERT_SERIES, Rule, Rules};
 use crate::selector::Selector;
@@ -20,11 +20,7 @@ pub(crate) struct Coverage {
 
 impl Coverage {
     /// An alert in `expected` is always tested: if it always fired, it would meet its expectation without noticing any fault.
-    pub(crate) fn new(
-        rules: &Rules,
-        exposed: &BTreeSet<&Labels>,
-        expected: &[OpenExpectedAlert],
-    ) -> Coverage {
+    pub(crate) fn new(rules: &Rules, exposed: &BTreeSet<&Labels>, expected: &[ExpectedAlert]) -> Coverage {
         let recorded: BTreeSet<&str> = rules.all().filter_map(Rule::record).chain(ALERT_SERIES).collect();
         let selectors = rules.all().flat_map(|rule| &rule.selectors);
         let missing = selectors

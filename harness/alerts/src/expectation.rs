@@ -8,7 +8,7 @@
 
 use stormglass_core::numbered::sort_by_key;
 use stormglass_core::time::{Duration, Time};
-use stormglass_plan::alerts::{OpenAlerts, OpenExpectedAlert, Resolution};
+use stormglass_plan::alerts::{Alerts, ExpectedAlert, Resolution};
 use stormglass_plan::problem::Problem;
 
 use crate::scrape::Incident;
@@ -81,7 +81,7 @@ impl Window {
 /// # Errors
 /// If the run cannot test something that `alerts` asserts.
 pub(crate) fn of_run(
-    alerts: &OpenAlerts,
+    alerts: &Alerts,
     tested: &str,
     incidents: &[Incident],
     interval: Duration,
@@ -91,7 +91,7 @@ pub(crate) fn of_run(
     for (index, expected) in alerts.fires.iter().enumerate() {
         let firing = firing(expected, incidents, interval);
         if firing.is_empty() {
-            let OpenExpectedAlert { alert, during, within, .. } = expected;
+            let ExpectedAlert { alert, during, within, .. } = expected;
             let message = format!("{alert} cannot be tested: no {during} hits a node for {within} or longer");
             return Err(
                 Problem::new(format!("alerts.fires[{index}].during"), message).help("add such a [[fault]]")
@@ -146,8 +146,8 @@ fn calm_times(
 }
 
 /// The alert fires for each fault of its kind, unless the fault ends before the alert is due.
-fn firing(expected: &OpenExpectedAlert, incidents: &[Incident], interval: Duration) -> Vec<Expectation> {
-    let &OpenExpectedAlert { during, within, .. } = expected;
+fn firing(expected: &ExpectedAlert, incidents: &[Incident], interval: Duration) -> Vec<Expectation> {
+    let &ExpectedAlert { during, within, .. } = expected;
     let mut all = Vec::new();
     for (at, until, targets) in
         incidents.iter().filter(|incident| incident.kind == during).flat_map(Incident::hits)
@@ -186,7 +186,7 @@ fn selector(alert: &str) -> String {
 #[cfg(test)]
 mod tests {
     use stormglass_plan::alerts::Alerts;
-    use stormglass_plan::kind::OpenKind;
+    use stormglass_plan::kind::Kind;
 
     use super::*;
 
@@ -194,7 +194,7 @@ mod tests {
     fn queries(crashes: &[(u64, u64)]) -> Result<Vec<String>, String> {
         let (ms, time) = (Duration::from_millis, |millis| Time::ZERO + Duration::from_millis(millis));
         let alert = r#"Down{instance="$instance"}"#.to_owned();
-        let fires = vec![OpenExpectedAlert::new(alert, OpenKind::Crash, ms(3_000))];
+        let fires = vec![ExpectedAlert::new(alert, Kind::Crash, ms(3_000))];
         let alerts = Alerts {
             rules: String::new(),
             interval: None,
@@ -203,11 +203,11 @@ mod tests {
             resolves: Vec::new(),
             quiet: Vec::new(),
         };
-        let mut alerts = OpenAlerts::from(alerts);
+        let mut alerts = Alerts::from(alerts);
         alerts.fires = fires;
         let incidents = crashes.iter().map(|&(at, until)| {
             let targets = vec![vec![("instance", "n1".to_owned())]];
-            Incident { turns: None, kind: OpenKind::Crash, at: time(at), until: time(until), targets }
+            Incident { turns: None, kind: Kind::Crash, at: time(at), until: time(until), targets }
         });
         let all =
             of_run(&alerts, &firing_except([]), &incidents.collect::<Vec<_>>(), ms(1_000), time(30_000));
@@ -243,9 +243,9 @@ mod tests {
         let (at, until, targets) =
             (Time::ZERO + secs(10), Time::ZERO + secs(40), ["n1", "n2", "n3"].map(node).to_vec());
         let restart =
-            Incident { kind: OpenKind::RollingRestart, at, until, targets, turns: Some((secs(10), secs(5))) };
+            Incident { kind: Kind::RollingRestart, at, until, targets, turns: Some((secs(10), secs(5))) };
         let alert = r#"Down{instance="$instance"}"#.to_owned();
-        let expected = OpenExpectedAlert::new(alert, OpenKind::RollingRestart, secs(3));
+        let expected = ExpectedAlert::new(alert, Kind::RollingRestart, secs(3));
         let due: Vec<Time> =
             firing(&expected, &[restart], secs(1)).iter().map(|expectation| expectation.at).collect();
         assert_eq!(due, [13, 28].map(|due| Time::ZERO + secs(due)));

@@ -5,7 +5,7 @@
 use stormglass_core::time::{Duration, Time};
 use stormglass_plan::engine::InjectedFault;
 use stormglass_plan::fault::Fault;
-use stormglass_plan::kind::OpenKind;
+use stormglass_plan::kind::Kind;
 use stormglass_plan::plan::Plan;
 use stormglass_plan::problem::Problem;
 use stormglass_subject::Simulation;
@@ -16,7 +16,7 @@ use crate::series::{SeriesSet, TargetLabels};
 
 /// A fault of a scraped run.
 pub(crate) struct Incident {
-    pub(crate) kind: OpenKind,
+    pub(crate) kind: Kind,
     pub(crate) at: Time,
     pub(crate) until: Time,
     /// The nodes that it hit.
@@ -62,7 +62,7 @@ pub(crate) fn scrape(
         }
         for (index, &node) in plan.cluster.nodes().iter().enumerate() {
             let mut active = simulation.injected_faults().iter().filter(|fault| fault.until.is_none());
-            let is_paused = active.any(|fault| kind(fault) == OpenKind::Pause && fault.on.contains(&index));
+            let is_paused = active.any(|fault| kind(fault) == Kind::Pause && fault.on.contains(&index));
             series
                 .add(&targets[index], simulation.metrics(node).filter(|_| !is_paused))
                 .map_err(|name| Problem::new("alerts", format!("{node} exposes the series {name} twice")))?;

@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 
 use stormglass_core::time::Duration;
-use stormglass_plan::alerts::OpenAlerts;
+use stormglass_plan::alerts::Alerts;
 use stormglass_plan::problem::Problem;
 use stormglass_plan::scenario::{Ids, Members, Scenario};
 
@@ -13,7 +13,7 @@ use crate::rules::{Rule, Rules};
 
 const MIN_INTERVAL: Duration = Duration::from_millis(10);
 
-pub(crate) fn validate(alerts: &OpenAlerts, interval: Duration, scenario: &Scenario) -> Result<(), Problem> {
+pub(crate) fn validate(alerts: &Alerts, interval: Duration, scenario: &Scenario) -> Result<(), Problem> {
     if interval < MIN_INTERVAL || interval != Duration::from_millis(interval.as_millis()) {
         let problem = Problem::new("alerts.interval", format!("nodes cannot be scraped every {interval}"));
         return Err(problem.expected(format!("whole milliseconds, at least {MIN_INTERVAL}")));
@@ -38,7 +38,7 @@ pub(crate) fn validate(alerts: &OpenAlerts, interval: Duration, scenario: &Scena
 ///
 /// Some labels are only known with the `exposed` series of a run. Returns warnings about doubtful labels.
 pub(crate) fn validate_alerts(
-    alerts: &OpenAlerts,
+    alerts: &Alerts,
     rules: &Rules,
     exposed: Option<Exposed<'_>>,
 ) -> Result<Vec<String>, Problem> {

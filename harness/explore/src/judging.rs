@@ -53,7 +53,7 @@ const VACUITY: &str = "vacuity";
 /// A run with its verdicts.
 pub(crate) struct JudgedRun {
     /// The plan with what its script has done.
-    pub(crate) plan: Arc<stormglass_plan::plan::OpenPlan>,
+    pub(crate) plan: Arc<stormglass_plan::plan::Plan>,
     pub(crate) run: FinishedRun,
     pub(crate) outline: Outline,
     /// Every verdict that is not ok.

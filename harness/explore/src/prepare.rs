@@ -23,9 +23,9 @@ use std::sync::{Arc, OnceLock};
 
 use stormglass_core::random::Seed;
 
-use stormglass_plan::plan::{OpenPlan, Plan};
+use stormglass_plan::plan::Plan;
 use stormglass_plan::problem::Problem;
-use stormglass_plan::scenario::{OpenScenario, Scenario};
+use stormglass_plan::scenario::Scenario;
 use stormglass_subject::ConfiguredSystem;
 
 pub(crate) use known::WHOLE_MESSAGE;
@@ -46,7 +46,7 @@ pub(crate) struct Prepared {
     pub(crate) with_waits: Option<Arc<OnceLock<PlanSource>>>,
     pub(crate) recent: Arc<promise::RecentSeeds<promise::Counted>>,
     /// The plans of recent seeds whose settle phase may end early.
-    pub(crate) settled: Arc<promise::RecentSeeds<Arc<OpenPlan>>>,
+    pub(crate) settled: Arc<promise::RecentSeeds<Arc<Plan>>>,
     pub(crate) rounds: Arc<search::Rounds>,
     pub(crate) surveyed: Option<Arc<survey::Surveyed>>,
     /// What migrations changed, and what has no effect.
@@ -67,7 +67,7 @@ pub(crate) enum PlanSource {
 }
 
 impl PlanSource {
-    pub(crate) fn of(scenario: OpenScenario) -> PlanSource {
+    pub(crate) fn of(scenario: Scenario) -> PlanSource {
         PlanSource::Scenario(Arc::new(scenario))
     }
 }

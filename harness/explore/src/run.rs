@@ -21,7 +21,7 @@ use stormglass_core::verdict::Verdict;
 #[cfg(feature = "command")]
 use stormglass_logging::Listener;
 use stormglass_plan::engine::Tracing;
-use stormglass_plan::plan::OpenPlan;
+use stormglass_plan::plan::Plan;
 use stormglass_plan::probe::Probe;
 
 use stormglass_subject::{FinishedRun, Simulation};
@@ -40,11 +40,7 @@ pub(crate) struct Traced {
 }
 
 /// Runs the plan to its end. Also returns its trace, and the plan as its script has left it. The probe is only for other engines than the kernel.
-pub(crate) fn run(
-    trial: &Trial,
-    tracing: Tracing,
-    probe: Probe,
-) -> (FinishedRun, Traced, Option<Arc<OpenPlan>>) {
+pub(crate) fn run(trial: &Trial, tracing: Tracing, probe: Probe) -> (FinishedRun, Traced, Option<Arc<Plan>>) {
     let Trial { setup, system, plan, .. } = trial;
     let watch = || watchdog::watch(trial);
     let (mut scripted, mut story) = (None, Vec::new());

@@ -7,7 +7,7 @@ use stormglass_core::random::Seed;
 use stormglass_core::sorted::SortedMap;
 use stormglass_core::time::Time;
 use stormglass_plan::engine::Tracing;
-use stormglass_plan::plan::OpenPlan;
+use stormglass_plan::plan::Plan;
 use stormglass_plan::problem::Problem;
 
 use crate::case::Case;
@@ -105,7 +105,7 @@ impl Prepared {
         Round::without_tries(self, scenario, 0).ok().map(|(round, _)| round.calm)
     }
 
-    fn trial_of_plan(&self, plan: Arc<OpenPlan>, seed: Seed) -> Option<Trial> {
+    fn trial_of_plan(&self, plan: Arc<Plan>, seed: Seed) -> Option<Trial> {
         let calm = self.surveyed.as_ref()?.calm.get_or_init(|| self.calm_trial()).as_ref()?;
         let mut trial = Trial { setup: self.setup.clone(), ..calm.with_times(plan) };
         (trial.setup.tried, trial.setup.promises) = (Some(seed), Arc::default());
@@ -117,12 +117,12 @@ impl Prepared {
 struct Bench<'p>(&'p Prepared, usize);
 
 impl Lab for Bench<'_> {
-    fn calm_plan(&self) -> Option<OpenPlan> {
+    fn calm_plan(&self) -> Option<Plan> {
         let calm = self.0.surveyed.as_ref()?.calm.get_or_init(|| self.0.calm_trial()).as_ref()?;
-        Some(OpenPlan::clone(&calm.plan))
+        Some(Plan::clone(&calm.plan))
     }
 
-    fn run(&self, plan: &OpenPlan, shared: Time, look: Look) -> Report {
+    fn run(&self, plan: &Plan, shared: Time, look: Look) -> Report {
         let mut trial =
             self.0.trial_of_plan(Arc::new(plan.clone()), seed_of(self.1)).expect("there is a calm plan");
         trial.watch = Some(Arc::new(Watch { pause: Some(shared), look: Some(look), ..Watch::default() }));

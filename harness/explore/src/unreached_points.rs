@@ -3,7 +3,7 @@
 use std::ops::Range;
 
 use stormglass_core::random::Seed;
-use stormglass_plan::fault::{Fault, Hold, OpenFault, Release};
+use stormglass_plan::fault::{Fault, Hold, Release};
 use stormglass_plan::problem::nearest;
 
 use crate::case::Case;
@@ -22,7 +22,7 @@ pub fn unreached_points<'f>(
 ) -> Vec<String> {
     let faults: Vec<&Fault> = faults.into_iter().collect();
     let awaited = faults.iter().filter_map(|fault| match fault.unlimited() {
-        OpenFault::Hold(Hold { until: Release::Point(point), .. }) => Some(point.as_str()),
+        Fault::Hold(Hold { until: Release::Point(point), .. }) => Some(point.as_str()),
         _ => None,
     });
     let (mut awaited, mut passed, mut runs) = (Vec::from_iter(awaited), Vec::new(), 0);

@@ -4,7 +4,7 @@
 
 use serde_json::Value;
 
-use stormglass_plan::kind::OpenKind;
+use stormglass_plan::kind::Kind;
 
 use crate::schema;
 
@@ -39,7 +39,7 @@ pub struct Unit {
 
 /// The parameters of a kind of fault, ordered by name.
 #[must_use]
-pub fn of_kind(kind: OpenKind) -> Vec<Parameter> {
+pub fn of_kind(kind: Kind) -> Vec<Parameter> {
     of_variant(&schema::scenario(), "Fault", kind.name())
 }
 
@@ -58,7 +58,7 @@ pub fn units() -> Vec<Unit> {
         Unit { name: name.to_owned(), meaning: text_of(definition), examples }
     };
     let mut names: Vec<String> =
-        OpenKind::ALL.iter().flat_map(|&kind| of_kind(kind)).map(|parameter| parameter.unit).collect();
+        Kind::ALL.iter().flat_map(|&kind| of_kind(kind)).map(|parameter| parameter.unit).collect();
     names.sort();
     names.dedup();
     names.iter().filter(|name| root["definitions"].get(name).is_some()).map(|name| named(name)).collect()
@@ -145,7 +145,7 @@ mod tests {
 
     #[test]
     fn every_parameter_of_every_fault_has_a_unit_and_a_meaning() {
-        for &kind in OpenKind::ALL {
+        for &kind in Kind::ALL {
             for parameter in of_kind(kind) {
                 assert!(!parameter.meaning.is_empty(), "{kind}: {}", parameter.name);
                 assert!(
@@ -166,7 +166,7 @@ mod tests {
         }
         let read = |text: &str| toml::from_str::<File>(text).unwrap().inject;
         let short = read(r#"inject = { crash = { target = "one" } }"#);
-        let unsynced = of_kind(OpenKind::Crash)
+        let unsynced = of_kind(Kind::Crash)
             .into_iter()
             .find_map(|parameter| parameter.default.filter(|_| parameter.name == "unsynced"))
             .unwrap();

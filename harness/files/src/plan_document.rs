@@ -13,9 +13,7 @@ use stormglass_plan::boot::Boot;
 use stormglass_plan::change::Changes;
 use stormglass_plan::operation::Op;
 use stormglass_plan::outages::Outages;
-use stormglass_plan::plan::{
-    Disks, Limits, Network, OpenPlan, OpenPlannedFault, Plan, PlannedOperation, Timeline,
-};
+use stormglass_plan::plan::{Disks, Limits, Network, Plan, PlannedFault, PlannedOperation, Timeline};
 use stormglass_plan::problem::Problem;
 use stormglass_plan::scenario::{Budget, Expect};
 use stormglass_plan::topology::Topology;
@@ -24,7 +22,7 @@ use toml::{Table, Value};
 
 use crate::parsing::present;
 
-/// A saved plan, in the order of its lines. [`OpenPlan`] says what the keys mean.
+/// A saved plan, in the order of its lines. [`Plan`] says what the keys mean.
 #[derive(Deserialize)]
 #[serde(rename_all = "kebab-case", deny_unknown_fields)]
 pub(crate) struct PlanDocument {
@@ -65,7 +63,7 @@ pub(crate) struct PlanDocument {
     names: BTreeMap<String, NodeChoice>,
     #[serde(default)]
     script: Option<stormglass_plan::internal::script::PlannedScript>,
-    faults: Vec<OpenPlannedFault>,
+    faults: Vec<PlannedFault>,
     operations: Vec<OperationLine>,
     /// A kept failure has these two beside its exact plan.
     #[serde(rename = "kept-format")]
@@ -90,7 +88,7 @@ pub struct OperationLine {
 impl OperationLine {
     /// The operations of a plan.
     #[must_use]
-    pub fn all_of(plan: &OpenPlan) -> Vec<OperationLine> {
+    pub fn all_of(plan: &Plan) -> Vec<OperationLine> {
         let line = |PlannedOperation { id, at, client, op }| OperationLine {
             id,
             at,
@@ -102,7 +100,7 @@ impl OperationLine {
     }
 
     /// Makes it the last operation of a plan.
-    pub fn add_to(self, plan: &mut OpenPlan) {
+    pub fn add_to(self, plan: &mut Plan) {
         let OperationLine { id, at, after, client, op } = self;
         plan.operations.push(PlannedOperation { id, at, client, op });
         plan.waits.extend(after.map(|trigger| (id, trigger)));

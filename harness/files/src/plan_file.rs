@@ -11,7 +11,7 @@ use std::fmt::Write;
 use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
 use stormglass_plan::operation::Op;
-use stormglass_plan::plan::{OpenPlan, Plan};
+use stormglass_plan::plan::Plan;
 use stormglass_plan::problem::Problem;
 use stormglass_plan::workload::Operations;
 use toml::ser::ValueSerializer;
@@ -48,7 +48,7 @@ impl std::error::Error for SavePlanError {}
 /// # Errors
 /// If TOML cannot represent an operation, such as a unit struct.
 pub fn to_toml(plan: &Plan) -> Result<String, SavePlanError> {
-    let OpenPlan {
+    let Plan {
         scenario,
         system,
         bug,

@@ -2,7 +2,7 @@
 
 use serde::Deserialize;
 use stormglass_plan::problem::Problem;
-use stormglass_plan::scenario::{Members, OpenScenario, Scenario};
+use stormglass_plan::scenario::{Members, Scenario};
 use stormglass_plan::validate::other_than_regions;
 use toml::de::{DeTable, Deserializer};
 
@@ -48,7 +48,7 @@ impl Source {
 
     /// Numbers of nodes and clients that contradict the topology although they are the default numbers. The scenario does not show whether the
     /// file contains them, so [`Scenario::problems`] ignores them.
-    fn redundant_members(&self, scenario: &OpenScenario) -> Result<Vec<Problem>, Diagnostics> {
+    fn redundant_members(&self, scenario: &Scenario) -> Result<Vec<Problem>, Diagnostics> {
         let Some(topology) = &scenario.topology else { return Ok(Vec::new()) };
         let table: toml::Table = self.parse()?;
         let (nodes, clients) = topology.members();

@@ -12,7 +12,7 @@ use stormglass_core::id::Address;
 use stormglass_core::random::Seed;
 use stormglass_core::real::Real;
 use stormglass_core::time::Time;
-use stormglass_plan::plan::OpenPlan;
+use stormglass_plan::plan::Plan;
 use stormglass_threads::outside::{Machine, Refusal, confine, seeded};
 
 /// The host of monitors. Its clocks show true time.
@@ -22,7 +22,7 @@ pub(crate) const NO_HOST: u32 = u32::MAX;
 pub(crate) struct Confinement(Arc<CurrentHost>);
 
 pub(crate) struct CurrentHost {
-    plan: Arc<OpenPlan>,
+    plan: Arc<Plan>,
     allowed: Vec<Real>,
     host: AtomicU32,
     now: AtomicU64,
@@ -31,7 +31,7 @@ pub(crate) struct CurrentHost {
 }
 
 impl Confinement {
-    pub(crate) fn new(plan: &Arc<OpenPlan>, allows: &dyn Fn(Real) -> bool) -> Confinement {
+    pub(crate) fn new(plan: &Arc<Plan>, allows: &dyn Fn(Real) -> bool) -> Confinement {
         Confinement(Arc::new(CurrentHost {
             plan: plan.clone(),
             allowed: Real::ALL.iter().copied().filter(|&real| allows(real)).collect(),

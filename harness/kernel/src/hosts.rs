@@ -16,7 +16,7 @@ use stormglass_core::reach::Reach;
 use stormglass_core::real::Real;
 use stormglass_core::system::System;
 use stormglass_core::time::{Duration, Time};
-use stormglass_plan::plan::OpenPlan;
+use stormglass_plan::plan::Plan;
 
 use crate::compiled_once::CompiledOnce;
 use crate::confinement::Confinement;
@@ -111,7 +111,7 @@ struct Machine {
 }
 
 impl<S: System> Hosts<S> {
-    pub(crate) fn new(system: &S, plan: &Arc<OpenPlan>, has_triggers: bool) -> Hosts<S> {
+    pub(crate) fn new(system: &S, plan: &Arc<Plan>, has_triggers: bool) -> Hosts<S> {
         let common = Machines::new(
             plan,
             &|real| system.allows(real),
@@ -323,7 +323,7 @@ impl<S: System> DerefMut for Hosts<S> {
 
 impl Machines {
     fn new(
-        plan: &Arc<OpenPlan>,
+        plan: &Arc<Plan>,
         allows: &dyn Fn(Real) -> bool,
         conditions: &[&str],
         points: &[&str],
@@ -436,7 +436,7 @@ impl Machines {
 }
 
 /// The conditions and points of a system before its first step.
-fn nothing_reached(conditions: &[&str], points: &[&str], plan: &OpenPlan) -> Reach {
+fn nothing_reached(conditions: &[&str], points: &[&str], plan: &Plan) -> Reach {
     let mut reach = Reach::default();
     conditions.iter().for_each(|condition| reach.sometimes(condition, false));
     points.iter().for_each(|point| reach.list_point(point));
@@ -445,7 +445,7 @@ fn nothing_reached(conditions: &[&str], points: &[&str], plan: &OpenPlan) -> Rea
 }
 
 /// Points fire only while faults can be active.
-pub(crate) fn turn_on_points(reach: &mut Reach, listed: &[&str], plan: &OpenPlan) {
+pub(crate) fn turn_on_points(reach: &mut Reach, listed: &[&str], plan: &Plan) {
     for (point, &rate) in plan.buggify.iter().filter(|(point, _)| listed.contains(&&point[..])) {
         // A script turns them on for its storms.
         let until = if plan.script.is_some() { Time::ZERO } else { plan.timeline.heal };

@@ -12,8 +12,8 @@ use stormglass_core::sorted::SortedSet;
 use stormglass_core::time::{Duration, Time};
 use stormglass_plan::engine::{BudgetExceeded, Effect, InjectedFault};
 use stormglass_plan::internal::script::SCRIPTED;
-use stormglass_plan::kind::OpenKind;
-use stormglass_plan::plan::OpenPlan;
+use stormglass_plan::kind::Kind;
+use stormglass_plan::plan::Plan;
 
 use crate::network::Network;
 use crate::script::ScriptState;
@@ -58,7 +58,7 @@ pub struct Preempted {
 
 impl InjectedFaults {
     /// No fault has begun.
-    pub(crate) fn new(plan: &Arc<OpenPlan>) -> InjectedFaults {
+    pub(crate) fn new(plan: &Arc<Plan>) -> InjectedFaults {
         InjectedFaults {
             active: vec![None; plan.faults.len()],
             script: ScriptState::of(plan),
@@ -84,7 +84,7 @@ impl InjectedFaults {
     }
 
     /// The faults that had a target, as monitors see them. The network has not reported the effects of active faults yet.
-    pub(crate) fn known(&self, plan: &OpenPlan, network: &Network) -> Vec<Disturbance> {
+    pub(crate) fn known(&self, plan: &Plan, network: &Network) -> Vec<Disturbance> {
         let known = self.injected.iter().filter(|injected| !injected.on.is_empty()).map(|injected| {
             if injected.until.is_some() {
                 return plan.disturbance(injected);
@@ -120,7 +120,7 @@ impl InjectedFaults {
     }
 
     /// Adds a fault that begins now.
-    pub(crate) fn begin(&mut self, plan: &OpenPlan, fault: usize, at: Time, id: CausalId, on: &[usize]) {
+    pub(crate) fn begin(&mut self, plan: &Plan, fault: usize, at: Time, id: CausalId, on: &[usize]) {
         // If a fault ends when it begins, its end may already have been processed: both events have the same time.
         let until = (plan.faults[fault].until <= plan.faults[fault].at).then_some(at);
         self.active[fault] = Some(self.injected.len());
@@ -154,7 +154,7 @@ impl InjectedFaults {
     }
 
     /// The index in the plan of the latest active fault of a kind on a host.
-    pub(crate) fn latest(&self, plan: &OpenPlan, host: u32, kind: OpenKind) -> Option<usize> {
+    pub(crate) fn latest(&self, plan: &Plan, host: u32, kind: Kind) -> Option<usize> {
         let is_meant = |it: &&InjectedFault| {
             self.active[it.fault].is_some()
                 && it.on.contains(&(host as usize))
@@ -166,12 +166,12 @@ impl InjectedFaults {
     /// A thread of a host has been preempted at this time, and is held for this long.
     pub(crate) fn note_preemption(
         &mut self,
-        plan: &OpenPlan,
+        plan: &Plan,
         host: u32,
         (at, span): (Time, Duration),
         place: u32,
     ) {
-        if let Some(fault) = self.latest(plan, host, OpenKind::Preempt) {
+        if let Some(fault) = self.latest(plan, host, Kind::Preempt) {
             *self.effect(fault) += Effect { inputs: 1, delay: span, ..Effect::default() };
             self.preemptions.push(Preempted { fault: plan.faults[fault].id, place, at, until: at + span });
         }
@@ -215,7 +215,7 @@ impl InjectedFaults {
     }
 
     /// Whether this fault may still begin. Those of a script are a part of the test, so they are never cancelled.
-    pub(crate) fn may_begin(&self, plan: &OpenPlan, fault: usize) -> bool {
+    pub(crate) fn may_begin(&self, plan: &Plan, fault: usize) -> bool {
         !self.withdrawn.contains(&fault) && (!self.cancelled || plan.faults[fault].id >= SCRIPTED)
     }
 
@@ -228,7 +228,7 @@ impl InjectedFaults {
     /// budget is limited, this first removes the other nodes from the list. Otherwise it records when and why the budget was exceeded.
     pub(crate) fn damage(
         &mut self,
-        plan: &OpenPlan,
+        plan: &Plan,
         fault: usize,
         at: Time,
         on: &mut Vec<usize>,

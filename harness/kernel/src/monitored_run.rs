@@ -107,7 +107,7 @@ impl<S: System> MonitoredRun<S> {
     /// Continues with another plan. The result equals that of the other plan from the start.
     ///
     /// # Errors
-    /// If the plans do not [agree](stormglass_plan::plan::OpenPlan::agrees_until) until after the present time, or the run was forked. It
+    /// If the plans do not [agree](stormglass_plan::plan::Plan::agrees_until) until after the present time, or the run was forked. It
     /// is then unchanged.
     ///
     /// # Panics

@@ -8,7 +8,7 @@ use stormglass_core::monitor::Monitor;
 use stormglass_core::reach::Subject;
 use stormglass_core::system::System;
 use stormglass_core::verdict::Verdict;
-use stormglass_plan::plan::OpenPlan;
+use stormglass_plan::plan::Plan;
 
 use crate::compiled_once::CompiledOnce;
 use crate::user_values::UserValues;
@@ -48,7 +48,7 @@ pub(crate) struct Findings {
 }
 
 impl<S: System> Monitors<S> {
-    pub(crate) fn new(system: &S, plan: &OpenPlan) -> Monitors<S> {
+    pub(crate) fn new(system: &S, plan: &Plan) -> Monitors<S> {
         let (mut running, mut findings) = (UserValues(system.monitors()), Findings::default());
         let mut index = 0;
         while let Some(monitor) = running.get(index) {
@@ -187,7 +187,7 @@ impl<S: System> Monitors<S> {
     /// The verdicts, the figures and the retractions. Monitors that still run have figures only if the run has ended.
     pub(crate) fn finish(
         mut self,
-        plan: &OpenPlan,
+        plan: &Plan,
         has_ended: bool,
         counts: &mut Counts,
     ) -> (Vec<Verdict>, Vec<Figure>, Vec<Retractions>) {
@@ -225,7 +225,7 @@ fn set_readers(
 
 impl Findings {
     /// Whether the plan counts this check. Otherwise it is muted.
-    fn counts(&mut self, name: &'static str, plan: &OpenPlan) -> bool {
+    fn counts(&mut self, name: &'static str, plan: &Plan) -> bool {
         self.muted.extend((!plan.counts(name)).then_some(name));
         plan.counts(name)
     }
@@ -258,7 +258,7 @@ impl Findings {
         }
     }
 
-    fn add_counts(&self, checks: Vec<(&'static str, Coverage)>, plan: &OpenPlan, counts: &mut Counts) {
+    fn add_counts(&self, checks: Vec<(&'static str, Coverage)>, plan: &Plan, counts: &mut Counts) {
         for (name, coverage) in checks.into_iter().filter(|(name, _)| plan.counts(name)) {
             let limit = self.within_budget.iter().flatten().find(|(known, _)| *known == name);
             let limit = limit.filter(|_| self.verdicts.iter().any(|verdict| verdict.check() == name));

@@ -3,14 +3,14 @@
 use stormglass_core::random::{CausalId, Purpose};
 use stormglass_core::time::Time;
 use stormglass_plan::internal::script::waits_for_storm;
-use stormglass_plan::plan::OpenPlan;
+use stormglass_plan::plan::Plan;
 
 use crate::schedule::ControlEvent;
 use crate::world::key_of;
 
 /// Passes the events to `push`. With `from`, it leaves out the boots, and all that begins before this time.
 pub(crate) fn planned_events(
-    plan: &OpenPlan,
+    plan: &Plan,
     from: Option<Time>,
     push: &mut dyn FnMut(Time, CausalId, ControlEvent),
 ) {
@@ -45,7 +45,7 @@ pub(crate) fn planned_events(
 }
 
 /// Whether [`planned_events`] has this event from this time on.
-pub(crate) fn is_planned_from(plan: &OpenPlan, from: Time, event: ControlEvent) -> bool {
+pub(crate) fn is_planned_from(plan: &Plan, from: Time, event: ControlEvent) -> bool {
     match event {
         // A run can change its plan only before its script starts.
         ControlEvent::Script => true,

@@ -4,7 +4,7 @@ use stormglass_core::random::CausalId;
 use stormglass_core::sorted::SortedMap;
 use stormglass_core::time::Time;
 use stormglass_plan::internal::points::{Point, Reached, matches_request};
-use stormglass_plan::plan::OpenPlan;
+use stormglass_plan::plan::Plan;
 use stormglass_plan::trigger::{NodeEvent, Stage, Trigger};
 
 use crate::listing::Listing;
@@ -66,7 +66,7 @@ struct SentKinds {
 
 impl Points {
     /// `None` if the run has no use for its points.
-    pub(crate) fn of(plan: &OpenPlan, follows_steps: bool) -> Option<Points> {
+    pub(crate) fn of(plan: &Plan, follows_steps: bool) -> Option<Points> {
         let needs_kinds = plan.triggers().any(|it| it.node_event() == Some(NodeEvent::UnusualMessage));
         (follows_steps || plan.triggers().next().is_some()).then(|| Points {
             sent: vec![SentKinds::default(); if needs_kinds { plan.cluster.nodes().len() } else { 0 }],

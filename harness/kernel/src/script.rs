@@ -10,7 +10,7 @@ use stormglass_core::sorted::SortedMap;
 use stormglass_core::time::{Duration, Time};
 use stormglass_plan::engine::InjectedFault;
 
-use stormglass_plan::plan::OpenPlan;
+use stormglass_plan::plan::Plan;
 
 /// A script passes this crash point where it takes a step, so that the step happens in order with its messages.
 pub const STEP_MARK: &str = "\0script";
@@ -18,7 +18,7 @@ pub const STEP_MARK: &str = "\0script";
 #[derive(Clone, Debug)]
 pub(crate) struct ScriptState {
     /// The plan before the script has changed it.
-    pub(crate) original: Arc<OpenPlan>,
+    pub(crate) original: Arc<Plan>,
     pub(crate) phase: Phase,
     /// Whether the system is called at a [`STEP_MARK`], and not after an event.
     pub(crate) is_at_mark: bool,
@@ -58,7 +58,7 @@ pub(crate) struct Begun {
 
 impl ScriptState {
     /// `None` if the plan has no script.
-    pub(crate) fn of(plan: &Arc<OpenPlan>) -> Option<Box<ScriptState>> {
+    pub(crate) fn of(plan: &Arc<Plan>) -> Option<Box<ScriptState>> {
         plan.script.as_ref()?;
         Some(Box::new(ScriptState {
             original: plan.clone(),

@@ -27,7 +27,7 @@ use stormglass_core::verdict::Verdict;
 use stormglass_plan::change::Addressees;
 use stormglass_plan::engine::{Digest, InjectedFault, Recovery, Run, Stats, Tracing};
 use stormglass_plan::internal::points::{Reached, follows_steps};
-use stormglass_plan::plan::{OpenPlan, Plan};
+use stormglass_plan::plan::Plan;
 
 use crate::causes::Causes;
 use crate::compiled_once::CompiledOnce;
@@ -78,7 +78,7 @@ pub use snapshot::{FileSnapshot, HostSnapshot, HostStatus};
 #[derive(Clone)]
 pub struct World<S: System> {
     system: S,
-    plan: Arc<OpenPlan>,
+    plan: Arc<Plan>,
     schedule: Schedule<S>,
     hosts: Hosts<S>,
     network: CompiledOnce<Network>,
@@ -367,7 +367,7 @@ impl<S: System> World<S> {
         self.faults.is_beyond_budget()
     }
 
-    pub(crate) fn plan(&self) -> &OpenPlan {
+    pub(crate) fn plan(&self) -> &Plan {
         &self.plan
     }
 

@@ -3,19 +3,19 @@
 use stormglass_core::time::Time;
 
 use crate::internal::points::follows_steps;
-use crate::plan::{OpenPlan, OpenPlannedFault, Timeline};
+use crate::plan::{Plan, PlannedFault, Timeline};
 use crate::trigger::NodeEvent;
 
-impl OpenPlan {
+impl Plan {
     /// The first time at which a run of `other` can differ from a run of this plan; [`Time::MAX`] if it never can. Before this time, a run
     /// of this plan can continue with `other`.
     ///
     /// Faults and operations matter from their own times on, and phases from their ends on. The seed, the network and the disks matter from the
     /// end of the boot on. All else matters from the start, and so does a fault that waits for a kind of event which this plan does not watch.
     #[must_use]
-    pub fn agrees_until(&self, other: &OpenPlan) -> Time {
+    pub fn agrees_until(&self, other: &Plan) -> Time {
         // Every field is named, so that a new one is not forgotten.
-        let OpenPlan {
+        let Plan {
             scenario: _,
             system,
             bug,
@@ -90,7 +90,7 @@ impl OpenPlan {
             until = until.min(timeline.heal);
         }
         // The end of a fault that has waited is scheduled when it begins, for the end of all faults at the latest.
-        let waits = |fault: &&OpenPlannedFault| fault.after.is_some() || fault.inject.waits_for_leader();
+        let waits = |fault: &&PlannedFault| fault.after.is_some() || fault.inject.waits_for_leader();
         match faults.iter().filter(|_| timeline.heal != self.timeline.heal).find(waits) {
             Some(fault) => until.min(fault.at),
             None => until,
@@ -99,7 +99,7 @@ impl OpenPlan {
 }
 
 /// What a run records from its start, and only if its plan needs it.
-const WATCHED: [fn(&OpenPlan) -> bool; 3] = [
+const WATCHED: [fn(&Plan) -> bool; 3] = [
     follows_steps,
     |plan| follows_steps(plan) || plan.triggers().next().is_some(),
     |plan| plan.triggers().any(|trigger| trigger.node_event() == Some(NodeEvent::UnusualMessage)),

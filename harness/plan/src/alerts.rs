@@ -3,17 +3,13 @@
 use serde::{Deserialize, Serialize};
 use stormglass_core::time::Duration;
 
-use crate::kind::OpenKind;
-
-pub use OpenAlerts as Alerts;
-pub use OpenExpectedAlert as ExpectedAlert;
+use crate::kind::Kind;
 
 /// What alerting rules must do with the metrics of a run. No alert may fire without a fault. `promtool` checks this.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(rename_all = "kebab-case", deny_unknown_fields)]
-#[cfg_attr(feature = "schema", schemars(rename = "Alerts"))]
-pub struct OpenAlerts {
+pub struct Alerts {
     /// The file with the rules, relative to the file of the scenario.
     pub rules: String,
     /// How often nodes are scraped, and groups of rules without their own interval are evaluated. Default: every second.
@@ -23,7 +19,7 @@ pub struct OpenAlerts {
     pub resolve_within: Duration,
     /// The alerts that must fire; in files `[[alerts.fires]]`.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
-    pub fires: Vec<OpenExpectedAlert>,
+    pub fires: Vec<ExpectedAlert>,
     /// The alerts that have their own time to resolve, instead of `resolve-within`.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub resolves: Vec<Resolution>,
@@ -36,22 +32,21 @@ pub struct OpenAlerts {
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(rename_all = "kebab-case", deny_unknown_fields)]
-#[cfg_attr(feature = "schema", schemars(rename = "ExpectedAlert"))]
-pub struct OpenExpectedAlert {
+pub struct ExpectedAlert {
     /// The name of the alert, and optionally labels that it must have: `RegionDown{region="$region"}`.
     /// `$region`, `$zone` and `$instance` stand for each one that the fault hits.
     pub alert: String,
     /// The kind of fault: `region-outage`.
-    pub during: OpenKind,
+    pub during: Kind,
     /// How soon after the fault begins the alert must fire.
     pub within: Duration,
 }
 
-impl OpenExpectedAlert {
+impl ExpectedAlert {
     /// An alert that must fire `within` this time after a fault of this kind begins.
     #[must_use]
-    pub fn new(alert: impl Into<String>, during: OpenKind, within: Duration) -> OpenExpectedAlert {
-        OpenExpectedAlert { alert: alert.into(), during, within }
+    pub fn new(alert: impl Into<String>, during: Kind, within: Duration) -> ExpectedAlert {
+        ExpectedAlert { alert: alert.into(), during, within }
     }
 }
 

@@ -11,10 +11,10 @@ use stormglass_core::random::{Purpose, Seed};
 use stormglass_core::time::{Duration, Time};
 
 use crate::fault::Target;
-use crate::kind::OpenKind;
+use crate::kind::Kind;
 use crate::nemesis::has_bounds;
-use crate::plan::{Disks, Network, OpenPlan, OpenPlannedFault};
-use crate::scenario::{OpenScenario, Phases};
+use crate::plan::{Disks, Network, Plan, PlannedFault};
+use crate::scenario::{Phases, Scenario};
 use crate::{environment, random};
 
 /// The number of seeds that share a boot.
@@ -44,7 +44,7 @@ pub const fn are_shared(facts: Facts) -> bool {
     facts.is_costly && facts.can_be_copied && facts.has_operating_system
 }
 
-impl OpenPlan {
+impl Plan {
     /// The seed that keys the first events.
     #[must_use]
     pub fn first_seed(&self) -> Seed {
@@ -74,7 +74,7 @@ impl OpenPlan {
 }
 
 /// Whether this seed has no warm-up, so that faults meet the first start.
-pub(crate) fn is_disturbed(scenario: &OpenScenario, seed: Seed, facts: Facts) -> bool {
+pub(crate) fn is_disturbed(scenario: &Scenario, seed: Seed, facts: Facts) -> bool {
     are_shared(facts)
         && seed.0 % GROUP == GROUP - 1
         && scenario.nemesis.is_some()
@@ -84,11 +84,11 @@ pub(crate) fn is_disturbed(scenario: &OpenScenario, seed: Seed, facts: Facts) ->
 }
 
 /// Moves the first drawn fault that waits for nothing to the first start, and lets the first preemption begin with the run. The faults are in order.
-pub(crate) fn disturb(faults: &mut [OpenPlannedFault], seed: Seed) {
+pub(crate) fn disturb(faults: &mut [PlannedFault], seed: Seed) {
     let draws = &mut random::draws(seed, Purpose::Nemesis, "boot");
     let at = Time::ZERO + random::log_uniform_span(draws, EARLY.start, EARLY.end).rounded();
     let drawn = faults.iter_mut().filter(|fault| fault.timed().is_none());
-    let (preempting, others): (Vec<_>, Vec<_>) = drawn.partition(|it| it.inject.kind() == OpenKind::Preempt);
+    let (preempting, others): (Vec<_>, Vec<_>) = drawn.partition(|it| it.inject.kind() == Kind::Preempt);
     if let Some(first) = preempting.into_iter().next() {
         (first.at, first.until, first.after) = (Time::ZERO, Time::ZERO + first.until.since(first.at), None);
         first.inject.targets_mut().into_iter().for_each(|target| *target = Target::All);
@@ -99,7 +99,7 @@ pub(crate) fn disturb(faults: &mut [OpenPlannedFault], seed: Seed) {
 }
 
 /// The boot of a seed, which ends with the warm-up or at the first fault. `None` if nothing is shared.
-pub(crate) fn draw(scenario: &OpenScenario, seed: Seed, facts: Facts, until: Time) -> Option<Boot> {
+pub(crate) fn draw(scenario: &Scenario, seed: Seed, facts: Facts, until: Time) -> Option<Boot> {
     let is_shared = scenario.nemesis.as_ref().is_some_and(|nemesis| nemesis.shares_boots != Some(false));
     let seed = if is_shared { Seed(seed.0 - seed.0 % GROUP) } else { seed };
     (are_shared(facts) && until > Time::ZERO).then(|| Boot {

@@ -2,14 +2,14 @@
 
 use stormglass_core::random::{Purpose, Ratio, Seed};
 
-use crate::plan::OpenPlan;
+use crate::plan::Plan;
 use crate::problem::{Part, Problem};
 use crate::random::{self, weighted};
 
 /// The key in a file.
 const BUGGIFY: &str = "buggify";
 
-impl OpenPlan {
+impl Plan {
     /// Checks that the plan turns on only these points.
     ///
     /// # Errors

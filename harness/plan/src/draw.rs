@@ -12,12 +12,11 @@ use stormglass_core::time::{Duration, Time};
 
 use crate::boot::{self, Boot};
 use crate::nemesis::{FaultSource, Features, Participants, Storm, end_of, forgetting};
-use crate::plan::{OpenPlan, OpenPlannedFault, Plan, TIMED, Timeline};
+use crate::plan::{Plan, PlannedFault, TIMED, Timeline};
 use crate::problem::Problem;
-use crate::random;
-use crate::scenario::{OpenScenario, OpenTimedFault, Phases, Repeat, Scenario};
+use crate::scenario::{Phases, Repeat, Scenario, TimedFault};
 use crate::workload::{DrawnOperations, Operations, Schedule};
-use crate::{buggify, environment};
+use crate::{buggify, environment, random};
 
 /// What a system declares that influences plans.
 struct Declared<'s> {
@@ -80,20 +79,15 @@ where
 }
 
 /// The only step that depends on the type of operations. All others are compiled once, not for each system.
-type DrawOperations = fn(
-    &OpenScenario,
-    (Seed, Option<&Boot>),
-    &Storm,
-    u32,
-    &[OpenPlannedFault],
-) -> Result<DrawnOperations, Problem>;
+type DrawOperations =
+    fn(&Scenario, (Seed, Option<&Boot>), &Storm, u32, &[PlannedFault]) -> Result<DrawnOperations, Problem>;
 
 fn draw_operations<O: Operations>(
-    scenario: &OpenScenario,
+    scenario: &Scenario,
     (seed, boot): (Seed, Option<&Boot>),
     storm: &Storm,
     clients: u32,
-    faults: &[OpenPlannedFault],
+    faults: &[PlannedFault],
 ) -> Result<DrawnOperations, Problem> {
     let timeline = storm.phases.timeline();
     let mut schedule = Schedule::<O>::new(seed, boot, &timeline, storm, clients, faults);
@@ -168,7 +162,7 @@ fn draw(
     let network = environment::network(scenario, seed);
     let has_storm = environment::has_storm(scenario);
     let points = if has_storm { buggify::draw(&system.buggify_points, seed) } else { Vec::new() };
-    let mut plan = OpenPlan {
+    let mut plan = Plan {
         scenario: scenario.name.clone(),
         system: scenario.system.clone(),
         bug: scenario.bug.clone(),
@@ -207,7 +201,7 @@ fn draw(
 }
 
 /// A seed can draw many keys and a slow network. Each final read then still gets the time for two slow round trips.
-fn end_of_final_reads(plan: &OpenPlan) -> Time {
+fn end_of_final_reads(plan: &Plan) -> Time {
     let Timeline { settle, end, .. } = plan.timeline;
     let first = settle + end.since(settle) / 2;
     let reads = || plan.operations.iter().rev().take_while(|it| it.at >= first);
@@ -216,7 +210,7 @@ fn end_of_final_reads(plan: &OpenPlan) -> Time {
 }
 
 /// The faults at fixed times. A repeated fault becomes several.
-fn timed_faults(faults: &[OpenTimedFault], seed: Seed, timeline: &Timeline) -> Vec<OpenPlannedFault> {
+fn timed_faults(faults: &[TimedFault], seed: Seed, timeline: &Timeline) -> Vec<PlannedFault> {
     let mut planned = Vec::new();
     for (index, fault) in faults.iter().enumerate() {
         let begins = match fault.repeat {
@@ -224,7 +218,7 @@ fn timed_faults(faults: &[OpenTimedFault], seed: Seed, timeline: &Timeline) -> V
             _ => fault.begins().collect(),
         };
         for (repetition, at) in begins.into_iter().enumerate() {
-            planned.push(OpenPlannedFault {
+            planned.push(PlannedFault {
                 id: TIMED * (index as u64 + 1) + repetition as u64,
                 at,
                 after: fault.after.clone(),

@@ -6,10 +6,10 @@ use std::ops::AddAssign;
 use serde::{Deserialize, Serialize};
 use stormglass_core::time::Duration;
 
-use crate::kind::OpenKind;
+use crate::kind::Kind;
 
 /// For each kind of fault, how many began, and their total effect.
-pub type Effects = std::collections::BTreeMap<OpenKind, (u64, Effect)>;
+pub type Effects = std::collections::BTreeMap<Kind, (u64, Effect)>;
 
 /// What one fault changed, or all faults of a kind together.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]

@@ -11,7 +11,7 @@ use crate::latency::Latency;
 use crate::nemesis::{self, Storm};
 use crate::plan::{Disks, Link, Network, SECTOR};
 use crate::random::{self, log_uniform, log_uniform_span, weighted};
-use crate::scenario::{DiskSettings, Ids, Members, OpenScenario};
+use crate::scenario::{DiskSettings, Ids, Members, Scenario};
 
 /// A cluster of up to this size has no majority without one of its nodes.
 const SMALL: u32 = 2;
@@ -22,12 +22,7 @@ fn draws(seed: Seed, name: &str) -> Draws {
 
 /// The settings of the system. If there is a nemesis, some of those that the scenario leaves open are drawn. A narrow storm takes an end of
 /// the range of each duration, so it has the most unusual ratios between the timeouts of clients and servers.
-pub(crate) fn settings(
-    scenario: &OpenScenario,
-    open: &[DrawnSetting],
-    storm: &Storm,
-    seed: Seed,
-) -> toml::Table {
+pub(crate) fn settings(scenario: &Scenario, open: &[DrawnSetting], storm: &Storm, seed: Seed) -> toml::Table {
     let (mut settings, thirds) = (scenario.params.clone(), storm.drawn_thirds(seed));
     if scenario.nemesis.is_none() {
         return settings;
@@ -48,7 +43,7 @@ pub(crate) fn settings(
 }
 
 /// New values for all of these settings that the scenario leaves open.
-pub(crate) fn other_settings(scenario: &OpenScenario, mixed: &[DrawnSetting], seed: Seed) -> toml::Table {
+pub(crate) fn other_settings(scenario: &Scenario, mixed: &[DrawnSetting], seed: Seed) -> toml::Table {
     let mut settings = toml::Table::new();
     for DrawnSetting { name, range } in mixed {
         let mut path = name.split('.');
@@ -124,17 +119,17 @@ fn sparse_ids(nodes: u32, seed: Seed) -> impl Iterator<Item = NodeId> {
 }
 
 /// Whether the scenario draws faults.
-pub(crate) fn has_storm(scenario: &OpenScenario) -> bool {
+pub(crate) fn has_storm(scenario: &Scenario) -> bool {
     scenario.nemesis.as_ref().is_some_and(|nemesis| !nemesis.kinds(scenario.features()).is_empty())
 }
 
 /// Whether the network and the disks are drawn. With a calm nemesis or a script, they are good.
-fn is_rough(scenario: &OpenScenario) -> bool {
+fn is_rough(scenario: &Scenario) -> bool {
     has_storm(scenario) && scenario.script.is_none()
 }
 
 /// The network without faults.
-pub(crate) fn network(scenario: &OpenScenario, seed: Seed) -> Network {
+pub(crate) fn network(scenario: &Scenario, seed: Seed) -> Network {
     match (&scenario.network, is_rough(scenario)) {
         (Some(network), _) => network.clone(),
         (None, false) => Network::default(),
@@ -151,7 +146,7 @@ pub(crate) fn network(scenario: &OpenScenario, seed: Seed) -> Network {
 }
 
 /// The disks without faults.
-pub(crate) fn disk(scenario: &OpenScenario, seed: Seed) -> Disks {
+pub(crate) fn disk(scenario: &Scenario, seed: Seed) -> Disks {
     let default = match is_rough(scenario) {
         false => Disks::default(),
         true => Disks {

@@ -20,8 +20,6 @@ use crate::problem::Problem;
 
 use check::Checker;
 
-pub use OpenFault as Fault;
-pub use OpenKind as Kind;
 pub use options::{Clients, Clock, Direction, Release};
 pub use target::Target;
 pub use target_node::TargetNode;
@@ -51,191 +49,191 @@ macro_rules! faults {
         /// Something that goes wrong. In files: `isolate = { target = "leader" }`.
         #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
         #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
-        #[serde(rename = "Fault", rename_all = "kebab-case")]
+        #[serde(rename_all = "kebab-case")]
         #[allow(missing_docs, reason = "each kind is documented in its own file")]
-                pub enum OpenFault {
+                pub enum Fault {
             $( $Type($Type), )+
         }
 
         /// A kind of fault, without parameters. Its number is part of the ids of drawn faults, and never changes.
         #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
-        #[serde(rename = "Kind", rename_all = "kebab-case")]
+        #[serde(rename_all = "kebab-case")]
         #[allow(missing_docs, reason = "each kind is documented in its own file")]
-                pub enum OpenKind {
+                pub enum Kind {
             $( $Type = $number, )+
         }
 
         $(
-            impl From<$Type> for OpenFault {
-                fn from(fault: $Type) -> OpenFault {
-                    OpenFault::$Type(fault)
+            impl From<$Type> for Fault {
+                fn from(fault: $Type) -> Fault {
+                    Fault::$Type(fault)
                 }
             }
 
 
         )+
 
-        impl OpenKind {
+        impl Kind {
             /// Every kind.
-            pub const ALL: &'static [OpenKind] = &[$( OpenKind::$Type, )+];
+            pub const ALL: &'static [Kind] = &[$( Kind::$Type, )+];
 
             /// The name, as in files.
             #[must_use]
             pub const fn name(self) -> &'static str {
-                match self { $( OpenKind::$Type => $Type::NAME, )+ }
+                match self { $( Kind::$Type => $Type::NAME, )+ }
             }
 
             /// What it affects.
             #[must_use]
             pub const fn family(self) -> Family {
-                match self { $( OpenKind::$Type => $Type::FAMILY, )+ }
+                match self { $( Kind::$Type => $Type::FAMILY, )+ }
             }
 
             /// What it does, in one line.
             #[must_use]
             pub const fn about(self) -> &'static str {
-                match self { $( OpenKind::$Type => $Type::ABOUT, )+ }
+                match self { $( Kind::$Type => $Type::ABOUT, )+ }
             }
 
             /// An example for `inject = …` with all parameters.
             #[must_use]
             pub const fn example(self) -> &'static str {
-                match self { $( OpenKind::$Type => $Type::EXAMPLE, )+ }
+                match self { $( Kind::$Type => $Type::EXAMPLE, )+ }
             }
 
             /// What a fault of this kind needs to have an effect, if that is easy to overlook.
             #[must_use]
             pub const fn needs(self) -> Option<&'static str> {
-                match self { $( OpenKind::$Type => $Type::NEEDS, )+ }
+                match self { $( Kind::$Type => $Type::NEEDS, )+ }
             }
 
             /// Whether it can destroy durable data of a node. The fault budget limits such faults.
             #[must_use]
             pub const fn destroys(self) -> bool {
-                match self { $( OpenKind::$Type => $Type::DESTROYS, )+ }
+                match self { $( Kind::$Type => $Type::DESTROYS, )+ }
             }
 
             /// Whether it can target clients.
             pub(crate) const fn reaches_clients(self) -> bool {
-                match self { $( OpenKind::$Type => $Type::ON_CLIENTS, )+ }
+                match self { $( Kind::$Type => $Type::ON_CLIENTS, )+ }
             }
 
             /// The shortest and the longest time that drawn faults last; `None` if they happen at one moment.
             #[must_use]
             pub const fn lasts(self) -> Option<(Duration, Duration)> {
-                match self { $( OpenKind::$Type => $Type::LASTS, )+ }
+                match self { $( Kind::$Type => $Type::LASTS, )+ }
             }
 
             /// Why it has no meaning for a system with these facts; `None` if it has one.
             #[must_use]
             pub const fn unfit(self, facts: Facts) -> Option<&'static str> {
-                if facts.has_operating_system { None } else { match self { $( OpenKind::$Type => $Type::NEEDS_PROGRAMS, )+ } }
+                if facts.has_operating_system { None } else { match self { $( Kind::$Type => $Type::NEEDS_PROGRAMS, )+ } }
             }
 
             /// The kinds of which it is a variation.
-            pub(crate) const fn varies(self) -> &'static [OpenKind] {
-                match self { $( OpenKind::$Type => $Type::VARIES, )+ }
+            pub(crate) const fn varies(self) -> &'static [Kind] {
+                match self { $( Kind::$Type => $Type::VARIES, )+ }
             }
 
             /// Whether the profile `gray` has it.
             pub(crate) const fn is_gray(self) -> bool {
-                match self { $( OpenKind::$Type => $Type::IS_GRAY, )+ }
+                match self { $( Kind::$Type => $Type::IS_GRAY, )+ }
             }
 
             /// Whether a storm has it only if `faults` names it.
             pub(crate) const fn is_of_platform(self) -> bool {
-                match self { $( OpenKind::$Type => $Type::IS_OF_PLATFORM, )+ }
+                match self { $( Kind::$Type => $Type::IS_OF_PLATFORM, )+ }
             }
 
             /// Whether it can have an effect on these members.
             pub(crate) fn applies_to(self, participants: &Participants) -> bool {
-                match self { $( OpenKind::$Type => $Type::applies_to(participants), )+ }
+                match self { $( Kind::$Type => $Type::applies_to(participants), )+ }
             }
 
             /// Draws a fault of this kind.
-            pub(crate) fn draw(self, cx: &DrawContext, draws: &mut Draws) -> OpenFault {
-                match self { $( OpenKind::$Type => $Type::draw(cx, draws).into(), )+ }
+            pub(crate) fn draw(self, cx: &DrawContext, draws: &mut Draws) -> Fault {
+                match self { $( Kind::$Type => $Type::draw(cx, draws).into(), )+ }
             }
         }
 
-        impl OpenFault {
+        impl Fault {
             /// Its kind.
             #[must_use]
-            pub const fn kind(&self) -> OpenKind {
-                match self { $( OpenFault::$Type(_) => OpenKind::$Type, )+ }
+            pub const fn kind(&self) -> Kind {
+                match self { $( Fault::$Type(_) => Kind::$Type, )+ }
             }
 
             /// Faults that are simpler than this one by one step, the simplest first.
             #[must_use]
-            pub fn simpler(&self) -> Vec<OpenFault> {
-                match self { $( OpenFault::$Type(fault) => fault.simpler(), )+ }
+            pub fn simpler(&self) -> Vec<Fault> {
+                match self { $( Fault::$Type(fault) => fault.simpler(), )+ }
             }
 
             /// The fault that it varies, such as the partition of a `reject`; or else this one.
             #[must_use]
-            pub fn plain(&self) -> OpenFault {
-                match self { $( OpenFault::$Type(fault) => fault.plain(), )+ }.unwrap_or_else(|| self.clone())
+            pub fn plain(&self) -> Fault {
+                match self { $( Fault::$Type(fault) => fault.plain(), )+ }.unwrap_or_else(|| self.clone())
             }
 
             /// Faults that are half as strong in one respect.
             #[must_use]
-            pub fn halved(&self) -> Vec<OpenFault> {
-                match self { $( OpenFault::$Type(fault) => fault.halved(), )+ }
+            pub fn halved(&self) -> Vec<Fault> {
+                match self { $( Fault::$Type(fault) => fault.halved(), )+ }
             }
 
             /// How often it has an effect, if that is random.
             #[must_use]
             pub fn rate_mut(&mut self) -> Option<&mut Ratio> {
-                match self { $( OpenFault::$Type(fault) => fault.rate(), )+ }
+                match self { $( Fault::$Type(fault) => fault.rate(), )+ }
             }
 
-            /// As [`OpenKind::unfit`], also for its parameters.
+            /// As [`Kind::unfit`], also for its parameters.
             #[must_use]
             pub fn unfit(&self, facts: Facts) -> Option<&'static str> {
-                self.kind().unfit(facts).or_else(|| match self { $( OpenFault::$Type(fault) => fault.unfit(facts), )+ })
+                self.kind().unfit(facts).or_else(|| match self { $( Fault::$Type(fault) => fault.unfit(facts), )+ })
             }
 
             /// What it does to its nodes.
             pub(crate) fn impact(&self, latency: LongestLatency<'_>) -> Impact {
-                match self { $( OpenFault::$Type(fault) => fault.impact(latency), )+ }
+                match self { $( Fault::$Type(fault) => fault.impact(latency), )+ }
             }
 
             /// Its impact as long as it has lost no message, if that is milder.
             pub(crate) fn impact_without_losses(&self, effect: &Effect) -> Option<Impact> {
-                match self { $( OpenFault::$Type(fault) => fault.impact_without_losses(effect), )+ }
+                match self { $( Fault::$Type(fault) => fault.impact_without_losses(effect), )+ }
             }
 
             /// What it does beyond its impact.
             pub(crate) fn harms(&self) -> &'static [Harm] {
-                match self { $( OpenFault::$Type(fault) => fault.harms(), )+ }
+                match self { $( Fault::$Type(fault) => fault.harms(), )+ }
             }
 
             /// The region in its parameters, apart from its targets.
             pub(crate) fn region(&self) -> Option<&str> {
-                match self { $( OpenFault::$Type(fault) => fault.region(), )+ }
+                match self { $( Fault::$Type(fault) => fault.region(), )+ }
             }
 
             /// The zone in its parameters, apart from its targets.
             pub(crate) fn zone(&self) -> Option<&str> {
-                match self { $( OpenFault::$Type(fault) => fault.zone(), )+ }
+                match self { $( Fault::$Type(fault) => fault.zone(), )+ }
             }
 
             fn fields_mut(&mut self) -> Vec<(&'static str, &mut Target)> {
-                match self { $( OpenFault::$Type(fault) => fault.targets(), )+ }
+                match self { $( Fault::$Type(fault) => fault.targets(), )+ }
             }
 
             /// Adds the problems of its parameters to `problems`. `path` is the path of the fault, such as `fault[2].inject`.
             pub(crate) fn check(&self, path: &str, problems: &mut Vec<Problem>) {
                 let mut check = Checker::new(path, self, problems);
-                match self { $( OpenFault::$Type(fault) => fault.check(&mut check), )+ }
+                match self { $( Fault::$Type(fault) => fault.check(&mut check), )+ }
             }
         }
 
         /// The fault with its parameters: `isolate leader, clients too`.
-        impl fmt::Display for OpenFault {
+        impl fmt::Display for Fault {
             fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
                 f.write_str(self.name())?;
-                match self { $( OpenFault::$Type(fault) => fault.describe(f), )+ }
+                match self { $( Fault::$Type(fault) => fault.describe(f), )+ }
             }
         }
     };
@@ -298,7 +296,7 @@ faults! {
     exchange::Exchange = 54,
 }
 
-impl OpenFault {
+impl Fault {
     /// The name of its kind, as in files.
     #[must_use]
     pub const fn name(&self) -> &'static str {

@@ -5,11 +5,11 @@ use stormglass_core::monitor::KnownFault;
 use stormglass_core::time::Duration;
 
 use crate::engine::InjectedFault;
-use crate::fault::OpenFault;
-use crate::plan::{Network, OpenPlan};
+use crate::fault::Fault;
+use crate::plan::{Network, Plan};
 use crate::topology::Topology;
 
-impl OpenPlan {
+impl Plan {
     /// A fault of this plan that has begun, with what it has done so far. A cut that has lost no message is harmless, and a limit of the
     /// bandwidth that has lost none is a delay.
     #[must_use]
@@ -22,7 +22,7 @@ impl OpenPlan {
         let disturbance =
             Disturbance::new(fault, milder.unwrap_or_else(|| inject.impact(latency)), inject.harms());
         match inject.unlimited() {
-            OpenFault::Delay(delay) => disturbance.delaying(delay.rate),
+            Fault::Delay(delay) => disturbance.delaying(delay.rate),
             _ => disturbance,
         }
     }

@@ -7,7 +7,7 @@ use std::fmt;
 #[cfg(feature = "schema")]
 use schemars::{JsonSchema, Schema, SchemaGenerator, json_schema};
 
-pub use crate::fault::{Kind, OpenKind};
+pub use crate::fault::Kind;
 
 /// What a fault affects.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -45,7 +45,7 @@ impl fmt::Display for Family {
     }
 }
 
-impl fmt::Display for OpenKind {
+impl fmt::Display for Kind {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         f.pad(self.name())
     }
@@ -53,13 +53,13 @@ impl fmt::Display for OpenKind {
 
 /// The schema contains a description of each kind, which editors show.
 #[cfg(feature = "schema")]
-impl JsonSchema for OpenKind {
+impl JsonSchema for Kind {
     fn schema_name() -> Cow<'static, str> {
         "Kind".into()
     }
 
     fn json_schema(_: &mut SchemaGenerator) -> Schema {
-        let kinds = OpenKind::ALL
+        let kinds = Kind::ALL
             .iter()
             .map(|kind| serde_json::json!({ "const": kind.name(), "description": kind.about() }));
         json_schema!({ "description": "A kind of fault.", "oneOf": kinds.collect::<Vec<_>>() })

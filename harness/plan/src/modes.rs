@@ -26,20 +26,17 @@ use toml::{Table, Value};
 
 use crate::change::Change;
 use crate::configure::to_value;
-use crate::kind::OpenKind;
+use crate::kind::Kind;
 use crate::nemesis::{ClockBounds, Storm};
 use crate::plan::is_zero;
-use crate::scenario::{Budget, OpenScenario, OpenTimedFault, is_false};
+use crate::scenario::{Budget, Scenario, TimedFault, is_false};
 use crate::{environment, random};
-
-pub use OpenMode as Mode;
 
 /// What changes in the seeds that draw this mode.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(rename_all = "kebab-case", deny_unknown_fields, default)]
-#[cfg_attr(feature = "schema", schemars(rename = "Mode"))]
-pub struct OpenMode {
+pub struct Mode {
     /// Settings of the system. If `[params]` has one of them too, only the modes of this group that agree with it are drawn.
     #[serde(skip_serializing_if = "Table::is_empty")]
     #[cfg_attr(feature = "schema", schemars(with = "serde_json::Map<String, serde_json::Value>"))]
@@ -56,7 +53,7 @@ pub struct OpenMode {
     pub wire: bool,
     /// Kinds of faults that the nemesis leaves out, because the mode does not promise to survive them.
     #[serde(skip_serializing_if = "Vec::is_empty")]
-    pub except: Vec<OpenKind>,
+    pub except: Vec<Kind>,
     /// The largest errors of clocks in this mode. Default: those of the nemesis.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub clocks: Option<ClockBounds>,
@@ -65,16 +62,16 @@ pub struct OpenMode {
     pub change: Vec<Change>,
     /// Faults at fixed times, as in `[[fault]]`.
     #[serde(skip_serializing_if = "Vec::is_empty")]
-    pub fault: Vec<OpenTimedFault>,
+    pub fault: Vec<TimedFault>,
     /// Whether faults may destroy more data than the system promises to survive. Default: the `budget` of the scenario.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub budget: Option<Budget>,
 }
 
-impl Default for OpenMode {
+impl Default for Mode {
     /// A mode that changes nothing.
-    fn default() -> OpenMode {
-        OpenMode {
+    fn default() -> Mode {
+        Mode {
             params: Table::new(),
             weight: 1,
             min_nodes: 0,
@@ -88,7 +85,7 @@ impl Default for OpenMode {
     }
 }
 
-impl OpenMode {
+impl Mode {
     /// A mode with these settings of the system.
     #[must_use]
     pub fn new<N: Into<String>, V: Into<Value>>(params: impl IntoIterator<Item = (N, V)>) -> Mode {
@@ -104,23 +101,22 @@ impl OpenMode {
     }
 }
 
-impl OpenScenario {
+impl Scenario {
     /// Replaces the modes by the changes of those that this seed draws. Returns their names, as `group.mode`.
     pub fn draw_modes(&mut self, seed: Seed, facts: Facts) -> Vec<String> {
         let (groups, mut names) = (std::mem::take(&mut self.modes), Vec::new());
         if groups.is_empty() {
             return names;
         }
-        let count = |scenario: &OpenScenario| {
-            environment::node_count(&Storm::draw(scenario, seed, facts).members, seed)
-        };
+        let count =
+            |scenario: &Scenario| environment::node_count(&Storm::draw(scenario, seed, facts).members, seed);
         // Steps at fixed times lead to another storm, whose cluster may be smaller.
         let with_steps = groups.values().flat_map(|modes| modes.values()).find(|mode| mode.has_steps());
         let nodes = with_steps.map_or(u32::MAX, |mode| count(&self.with_steps_of(mode))).min(count(self));
         let written = self.params.clone();
         for (group, modes) in &groups {
-            let fits = |mode: &OpenMode| mode.min_nodes <= nodes.into() && agree(&self.params, &mode.params);
-            let entry = |(name, mode): (&String, &'_ OpenMode)| {
+            let fits = |mode: &Mode| mode.min_nodes <= nodes.into() && agree(&self.params, &mode.params);
+            let entry = |(name, mode): (&String, &'_ Mode)| {
                 let name = format!("{group}.{name}");
                 // The modes race with exponential times, so a new mode only takes seeds from the others.
                 let mut draws = random::draws(seed, Purpose::Settings, &format!("modes.{name}"));
@@ -141,8 +137,8 @@ impl OpenScenario {
 
     /// The scenario with the changes of this mode alone. `None` if the mode contradicts its settings.
     #[must_use]
-    pub fn with_only(&self, mode: &OpenMode) -> Option<OpenScenario> {
-        let mut scenario = OpenScenario { modes: Default::default(), ..self.clone() };
+    pub fn with_only(&self, mode: &Mode) -> Option<Scenario> {
+        let mut scenario = Scenario { modes: Default::default(), ..self.clone() };
         agree(&scenario.params, &mode.params).then(|| {
             scenario.apply(mode);
             scenario
@@ -150,13 +146,13 @@ impl OpenScenario {
     }
 
     /// The scenario without modes, but with the faults and changes of this one after its own.
-    pub(crate) fn with_steps_of(&self, mode: &OpenMode) -> OpenScenario {
-        let mut scenario = OpenScenario { modes: Default::default(), ..self.clone() };
+    pub(crate) fn with_steps_of(&self, mode: &Mode) -> Scenario {
+        let mut scenario = Scenario { modes: Default::default(), ..self.clone() };
         scenario.add_steps(mode);
         scenario
     }
 
-    fn add_steps(&mut self, mode: &OpenMode) {
+    fn add_steps(&mut self, mode: &Mode) {
         self.changes.steps.extend_from_slice(&mode.change);
         self.faults.extend_from_slice(&mode.fault);
         self.budget = mode.budget.unwrap_or(self.budget);
@@ -172,7 +168,7 @@ impl OpenScenario {
         }
     }
 
-    fn apply(&mut self, mode: &OpenMode) {
+    fn apply(&mut self, mode: &Mode) {
         self.add_steps(mode);
         merge(&mut self.params, &mode.params);
         self.wire |= mode.wire;

@@ -60,13 +60,12 @@ use stormglass_core::random::{Purpose, Seed};
 use stormglass_core::time::{Duration, Time};
 
 use crate::fault::{DrawContext, Strength};
-use crate::kind::{Family, OpenKind};
-use crate::plan::{OpenPlannedFault, Timeline};
+use crate::kind::{Family, Kind};
+use crate::plan::{PlannedFault, Timeline};
 use crate::random;
 use crate::topology::Topology;
 use crate::workload::Workload;
 
-pub use OpenNemesis as Nemesis;
 pub use profile::Profile;
 pub use shape::Shape;
 pub(crate) use shape::{Storm, has_bounds};
@@ -90,17 +89,16 @@ mod timers;
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(rename_all = "kebab-case", deny_unknown_fields, default)]
-#[cfg_attr(feature = "schema", schemars(rename = "Nemesis"))]
-pub struct OpenNemesis {
+pub struct Nemesis {
     /// The kinds of faults. Each seed uses about half of them. Default: the kinds of the profile. Of the profile `everything`, each seed
     /// uses about a sixth.
     #[serde(skip_serializing_if = "Option::is_none")]
-    pub faults: Option<Vec<OpenKind>>,
+    pub faults: Option<Vec<Kind>>,
     /// A named set of kinds of faults.
     pub profile: Profile,
     /// Kinds of the profile that are left out, such as those that cannot affect the system.
     #[serde(skip_serializing_if = "Vec::is_empty")]
-    pub except: Vec<OpenKind>,
+    pub except: Vec<Kind>,
     /// How many faults, how long and how strong.
     pub intensity: Intensity,
     /// The largest errors of clocks.
@@ -162,16 +160,16 @@ impl Default for ClockBounds {
 /// The maximum number of faults of one kind in a run.
 const FAULTS_MAX: u64 = 1_000;
 
-impl OpenNemesis {
+impl Nemesis {
     /// The kinds that can be drawn for a scenario with these features.
     #[must_use]
-    pub fn kinds(&self, features: Features) -> Vec<OpenKind> {
+    pub fn kinds(&self, features: Features) -> Vec<Kind> {
         match &self.faults {
             Some(kinds) => kinds.clone(),
             None => {
-                let wanted = |kind: &OpenKind| features.permit(*kind) && !self.except.contains(kind);
-                let kinds: Vec<OpenKind> = self.profile.kinds().filter(wanted).collect();
-                let has_original = |kind: &OpenKind| {
+                let wanted = |kind: &Kind| features.permit(*kind) && !self.except.contains(kind);
+                let kinds: Vec<Kind> = self.profile.kinds().filter(wanted).collect();
+                let has_original = |kind: &Kind| {
                     kind.varies().is_empty() || kind.varies().iter().any(|it| kinds.contains(it))
                 };
                 kinds.iter().copied().filter(has_original).collect()
@@ -180,7 +178,7 @@ impl OpenNemesis {
     }
 
     /// Those that a storm draws for these members, in order.
-    pub(crate) fn kinds_for(&self, participants: &Participants) -> Arc<[OpenKind]> {
+    pub(crate) fn kinds_for(&self, participants: &Participants) -> Arc<[Kind]> {
         let mut kinds = self.kinds(participants.features);
         kinds.retain(|kind| kind.unfit(participants.facts).is_none());
         sort_by(&mut kinds, Ord::cmp);
@@ -214,11 +212,11 @@ impl Features {
     }
 
     /// Whether a fault of this kind can have an effect.
-    pub(crate) const fn permit(self, kind: OpenKind) -> bool {
+    pub(crate) const fn permit(self, kind: Kind) -> bool {
         match kind.family() {
             Family::Region => self.regions,
             Family::Load => self.clients,
-            _ => self.wire || !matches!(kind, OpenKind::Corrupt),
+            _ => self.wire || !matches!(kind, Kind::Corrupt),
         }
     }
 }
@@ -241,9 +239,9 @@ pub(crate) struct Participants {
 /// All that the faults of one seed depend on.
 #[derive(Clone, Copy)]
 pub(crate) struct FaultSource<'s> {
-    /// The [kinds](OpenNemesis::kinds_for) of the nemesis.
-    pub(crate) kinds: &'s Arc<[OpenKind]>,
-    pub(crate) nemesis: &'s OpenNemesis,
+    /// The [kinds](Nemesis::kinds_for) of the nemesis.
+    pub(crate) kinds: &'s Arc<[Kind]>,
+    pub(crate) nemesis: &'s Nemesis,
     pub(crate) seed: Seed,
     pub(crate) storm: &'s Storm,
     pub(crate) timeline: Timeline,
@@ -253,10 +251,10 @@ pub(crate) struct FaultSource<'s> {
 
 impl FaultSource<'_> {
     /// The faults, ordered by time.
-    pub(crate) fn draw(&self) -> Vec<OpenPlannedFault> {
+    pub(crate) fn draw(&self) -> Vec<PlannedFault> {
         // Spread storms have the kinds that the budget spares, so that a report can say so.
-        let is_felt = |kind: &OpenKind| self.participants.may_lose_a_copy || !kind.destroys();
-        let felt: Vec<OpenKind> = self.kinds.iter().copied().filter(is_felt).collect();
+        let is_felt = |kind: &Kind| self.participants.may_lose_a_copy || !kind.destroys();
+        let felt: Vec<Kind> = self.kinds.iter().copied().filter(is_felt).collect();
         let mut faults = match self.storm.shape {
             Shape::Spread => Vec::new(),
             Shape::Dense if self.participants.facts.has_operating_system => chains::with_dense(self, &felt),
@@ -281,12 +279,12 @@ impl FaultSource<'_> {
 }
 
 /// The id of a drawn fault, from its number among those of its kind.
-const fn fault_id(kind: OpenKind, number: u64) -> u64 {
+const fn fault_id(kind: Kind, number: u64) -> u64 {
     kind as u64 * 10_000 + number
 }
 
 /// When a fault at a fixed time ends. `lasts` is its duration in the scenario, if it has one.
-pub(crate) fn end_of(at: Time, lasts: Option<Duration>, kind: OpenKind, heal: Time) -> Time {
+pub(crate) fn end_of(at: Time, lasts: Option<Duration>, kind: Kind, heal: Time) -> Time {
     match (lasts, kind) {
         (Some(lasts), _) => (at + lasts).min(heal),
         (None, kind) if kind.lasts().is_none() => at,

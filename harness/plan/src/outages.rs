@@ -7,10 +7,10 @@ use stormglass_core::random::{Purpose, Seed};
 use stormglass_core::time::Duration;
 
 use crate::fault::RegionOutage;
-use crate::plan::{OpenPlannedFault, Plan, TIMED, Timeline};
+use crate::plan::{Plan, PlannedFault, TIMED, Timeline};
 use crate::problem::Problem;
 use crate::random::{draws, exponential};
-use crate::scenario::OpenScenario;
+use crate::scenario::Scenario;
 use crate::topology::Topology;
 
 /// More expected outages of one region are a typing error.
@@ -41,7 +41,7 @@ impl Outages {
     }
 
     /// The outages of all regions that have nodes.
-    pub(crate) fn draw(self, topology: &Topology, seed: Seed, timeline: &Timeline) -> Vec<OpenPlannedFault> {
+    pub(crate) fn draw(self, topology: &Topology, seed: Seed, timeline: &Timeline) -> Vec<PlannedFault> {
         let mut faults = Vec::new();
         for region in topology.regions.iter().filter(|region| region.nodes > 0) {
             let mut draws = draws(seed, Purpose::Nemesis, &format!("outages of {}", region.name));
@@ -57,7 +57,7 @@ impl Outages {
                     // The nemesis counts its ids from zero, and timed faults from `TIMED`.
                     let id = TIMED - 1 - faults.len() as u64;
                     let until = until.min(timeline.heal);
-                    faults.push(OpenPlannedFault::new(id, at, until, outage.into()));
+                    faults.push(PlannedFault::new(id, at, until, outage.into()));
                 }
                 (at, is_down) = (until, !is_down);
             }
@@ -66,7 +66,7 @@ impl Outages {
     }
 
     /// Adds everything that is wrong with these outages in the scenario.
-    pub(crate) fn problems(self, scenario: &OpenScenario, problems: &mut Vec<Problem>) {
+    pub(crate) fn problems(self, scenario: &Scenario, problems: &mut Vec<Problem>) {
         if scenario.topology.is_none() {
             problems.push(Problem::new("outages", "outages need regions").help("add a [topology]"));
         }

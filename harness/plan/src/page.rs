@@ -5,7 +5,7 @@ use std::fmt::{self, Display};
 use stormglass_core::cluster::Cluster;
 use stormglass_core::sorted::{SortedMap, SortedSet};
 
-use crate::plan::{OpenPlan, OpenPlannedFault, Plan, Timeline};
+use crate::plan::{Plan, PlannedFault, Timeline};
 use crate::topology::Topology;
 
 /// The page shows the first faults, operations and special links, and counts the rest.
@@ -170,19 +170,19 @@ fn phases(timeline: &Timeline, f: &mut fmt::Formatter<'_>) -> fmt::Result {
     )
 }
 
-fn faults(plan: &OpenPlan, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+fn faults(plan: &Plan, f: &mut fmt::Formatter<'_>) -> fmt::Result {
     let faults = &plan.faults;
     match faults.len() {
         0 => writeln!(f, "faults    none")?,
         count => writeln!(f, "faults    {count}")?,
     }
     let mut lines = 0;
-    let has_room = |fault: &&OpenPlannedFault| {
+    let has_room = |fault: &&PlannedFault| {
         lines += 1 + usize::from(fault.after.is_some());
         lines <= FAULT_LINES
     };
     let shown = faults.iter().take_while(has_room).count();
-    for OpenPlannedFault { at, until, after, ends_after, inject, .. } in &faults[..shown] {
+    for PlannedFault { at, until, after, ends_after, inject, .. } in &faults[..shown] {
         let ending = ends_after.as_ref().map(|it| format!(", ending {it}")).unwrap_or_default();
         let text = format!("{inject}{ending}");
         if let Some(trigger) = after {

@@ -16,7 +16,7 @@ use stormglass_core::time::{Duration, Time};
 
 use crate::boot::Boot;
 use crate::change::Changes;
-use crate::fault::OpenFault;
+use crate::fault::Fault;
 use crate::internal::script::{PlannedScript, REPEATED};
 use crate::latency::Latency;
 use crate::operation::Op;
@@ -25,12 +25,9 @@ use crate::scenario::{Budget, Expect};
 use crate::topology::Topology;
 use crate::trigger::{NodeChoice, Trigger};
 
-pub use OpenPlan as Plan;
-pub use OpenPlannedFault as PlannedFault;
-
 /// Exactly what happens in one run.
 #[derive(Clone, Debug, PartialEq)]
-pub struct OpenPlan {
+pub struct Plan {
     /// The name of the scenario: `raft/storm`.
     pub scenario: String,
     /// The system under test.
@@ -78,7 +75,7 @@ pub struct OpenPlan {
     /// Limits that stop the run.
     pub limits: Limits,
     /// The faults, ordered by time.
-    pub faults: Vec<OpenPlannedFault>,
+    pub faults: Vec<PlannedFault>,
     /// The operations of the clients, ordered by time.
     pub operations: Vec<PlannedOperation>,
     /// Pairs of the ids of an operation and of a later one, which is not invoked before the first one has ended. A read can then follow a
@@ -93,7 +90,7 @@ pub struct OpenPlan {
     pub script: Option<PlannedScript>,
 }
 
-impl OpenPlan {
+impl Plan {
     /// A plan for a run of length `span` without faults and operations. Add them with `Plan { faults, ..Plan::quiet(…) }`.
     #[must_use]
     pub fn quiet(system: &str, cluster: Cluster, span: Duration, seed: Seed) -> Plan {
@@ -182,7 +179,7 @@ pub(crate) const TIMED: u64 = 1_000_000;
 /// One fault.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case", deny_unknown_fields)]
-pub struct OpenPlannedFault {
+pub struct PlannedFault {
     /// Keys the random choices of this fault. Ids are unique and never reused.
     pub id: u64,
     /// When it begins, or from when it waits for its trigger.
@@ -199,14 +196,14 @@ pub struct OpenPlannedFault {
     #[serde(default, skip_serializing_if = "is_zero")]
     pub operations: u64,
     /// The fault.
-    pub inject: OpenFault,
+    pub inject: Fault,
 }
 
-impl OpenPlannedFault {
+impl PlannedFault {
     /// A fault that waits for no event.
     #[must_use]
-    pub const fn new(id: u64, at: Time, until: Time, inject: OpenFault) -> OpenPlannedFault {
-        OpenPlannedFault { id, at, until, after: None, ends_after: None, operations: 0, inject }
+    pub const fn new(id: u64, at: Time, until: Time, inject: Fault) -> PlannedFault {
+        PlannedFault { id, at, until, after: None, ends_after: None, operations: 0, inject }
     }
 
     /// Its index in the scenario's list of faults at fixed times; `None` if the nemesis drew it.

@@ -10,28 +10,25 @@ use serde::{Deserialize, Serialize};
 use stormglass_availability::Bounds;
 use stormglass_core::time::{Duration, Time};
 
-use crate::alerts::OpenAlerts;
+use crate::alerts::Alerts;
 use crate::change::Changes;
 use crate::count::Count;
-use crate::fault::{OpenFault, is_default};
+use crate::fault::{Fault, is_default};
 use crate::hazard::Hazard;
 use crate::latency::Latency;
-use crate::modes::OpenMode;
-use crate::nemesis::{Features, OpenNemesis};
+use crate::modes::Mode;
+use crate::nemesis::{Features, Nemesis};
 use crate::outages::Outages;
 use crate::plan::{Limits, Network, Timeline, is_zero};
 use crate::topology::Topology;
 use crate::workload::Workload;
-
-pub use OpenScenario as Scenario;
-pub use OpenTimedFault as TimedFault;
 
 /// A test of one system, from which each seed draws a run. It has a field for every key of a file.
 ///
 /// Read it from a file, or start with the [builder](crate::builder).
 #[derive(Clone, Debug, PartialEq, Serialize)]
 #[serde(rename_all = "kebab-case")]
-pub struct OpenScenario {
+pub struct Scenario {
     /// The name of the scenario, as in commands: `raft/storm`.
     pub name: String,
     /// What must hold, in one sentence.
@@ -58,7 +55,7 @@ pub struct OpenScenario {
     pub params: toml::Table,
     /// Features of the system that only some seeds turn on, by group and name. Each seed draws one mode of each group.
     #[serde(skip_serializing_if = "BTreeMap::is_empty")]
-    pub modes: BTreeMap<String, BTreeMap<String, OpenMode>>,
+    pub modes: BTreeMap<String, BTreeMap<String, Mode>>,
     /// What an operator does.
     #[serde(flatten)]
     pub changes: Changes,
@@ -87,13 +84,13 @@ pub struct OpenScenario {
     pub limits: Limits,
     /// Faults at fixed times; in files `[[fault]]`.
     #[serde(rename = "fault", skip_serializing_if = "Vec::is_empty")]
-    pub faults: Vec<OpenTimedFault>,
+    pub faults: Vec<TimedFault>,
     /// Draws more faults for each seed. Default: none.
-    pub nemesis: Option<OpenNemesis>,
+    pub nemesis: Option<Nemesis>,
     /// Random outages of regions. Default: none.
     pub outages: Option<Outages>,
     /// What the alerting rules of Prometheus must do in the runs. Default: nothing.
-    pub alerts: Option<OpenAlerts>,
+    pub alerts: Option<Alerts>,
     /// Bugs of the system that are known, and that do not fail a sweep.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub known: Vec<KnownFailure>,
@@ -274,8 +271,7 @@ impl Phases {
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(rename_all = "kebab-case", deny_unknown_fields)]
-#[cfg_attr(feature = "schema", schemars(rename = "TimedFault"))]
-pub struct OpenTimedFault {
+pub struct TimedFault {
     /// When the fault begins, counted from the start of the run. It must be in the chaos or idle phase.
     pub at: Time,
     /// How long the fault lasts. Default: until the end of the idle phase.
@@ -288,7 +284,7 @@ pub struct OpenTimedFault {
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub repeat: Option<Repeat>,
     /// The fault.
-    pub inject: OpenFault,
+    pub inject: Fault,
 }
 
 /// How often a timed fault is injected.
@@ -305,7 +301,7 @@ pub struct Repeat {
     pub random: bool,
 }
 
-impl OpenTimedFault {
+impl TimedFault {
     /// The times at which the fault begins, unless they are random.
     pub fn begins(&self) -> impl Iterator<Item = Time> + use<> {
         let (at, (every, times)) =
@@ -314,7 +310,7 @@ impl OpenTimedFault {
     }
 }
 
-impl OpenScenario {
+impl Scenario {
     /// Whether the scenario plants a bug that the checks must find.
     #[must_use]
     pub fn must_find_bug(&self) -> bool {

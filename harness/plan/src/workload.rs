@@ -15,9 +15,9 @@ use stormglass_core::time::{Duration, Time};
 use crate::boot::Boot;
 use crate::configure::settings;
 use crate::count::Count;
-use crate::fault::{HotKey, OpenFault, Surge};
+use crate::fault::{Fault, HotKey, Surge};
 use crate::nemesis::Storm;
-use crate::plan::{OpenPlannedFault, PlannedOperation, Timeline};
+use crate::plan::{PlannedFault, PlannedOperation, Timeline};
 use crate::problem::Problem;
 use crate::random::{self, exponential, log_uniform};
 use crate::validate::{operation_count, too_many_operations};
@@ -215,12 +215,12 @@ impl<'p, O: Operations> Schedule<'p, O> {
         timeline: &'p Timeline,
         storm: &'p Storm,
         clients: u32,
-        faults: &[OpenPlannedFault],
+        faults: &[PlannedFault],
     ) -> Schedule<'p, O> {
-        let load_fault = |(index, fault): (usize, &OpenPlannedFault)| {
+        let load_fault = |(index, fault): (usize, &PlannedFault)| {
             let kind = match fault.inject {
-                OpenFault::Surge(Surge { factor }) => LoadFaultKind::Surge(factor),
-                OpenFault::HotKey(HotKey { share }) => LoadFaultKind::HotKey(share),
+                Fault::Surge(Surge { factor }) => LoadFaultKind::Surge(factor),
+                Fault::HotKey(HotKey { share }) => LoadFaultKind::HotKey(share),
                 _ => return None,
             };
             let (from, until) = (fault.at, fault.until);

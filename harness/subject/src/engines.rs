@@ -8,7 +8,7 @@ use std::sync::Arc;
 use stormglass_core::system::System;
 use stormglass_kernel::Kernel;
 use stormglass_plan::engine::{Engine, EngineFor, Run, Tracing};
-use stormglass_plan::kind::OpenKind;
+use stormglass_plan::kind::Kind;
 use stormglass_plan::plan::Plan;
 use stormglass_plan::probe::Probe;
 use stormglass_plan::problem::Problem;
@@ -41,13 +41,13 @@ pub struct EngineInfo {
     /// Whether equal plans give equal runs.
     pub repeats: bool,
     unavailable: Option<&'static str>,
-    lacks: Arc<dyn Fn(OpenKind) -> Option<&'static str> + Send + Sync>,
+    lacks: Arc<dyn Fn(Kind) -> Option<&'static str> + Send + Sync>,
 }
 
 impl EngineInfo {
     /// Why this engine cannot inject faults of this kind; `None` if it can.
     #[must_use]
-    pub fn lacks(&self, kind: OpenKind) -> Option<&'static str> {
+    pub fn lacks(&self, kind: Kind) -> Option<&'static str> {
         (self.lacks)(kind)
     }
 }

@@ -19,7 +19,7 @@ use stormglass_kernel::{Answer, HostSnapshot, MonitoredRun};
 use stormglass_plan::engine::{BudgetExceeded, Digest, InjectedFault, Recovery, Run, Stats};
 use stormglass_plan::internal::classes::Class;
 use stormglass_plan::internal::points::Reached;
-use stormglass_plan::plan::{OpenPlan, Plan};
+use stormglass_plan::plan::Plan;
 use stormglass_plan::problem::Problem;
 use stormglass_plan::workload::Operations;
 
@@ -51,7 +51,7 @@ pub trait Simulation {
     /// If the system cannot be copied: see [`ConfiguredSystem::copies`](crate::ConfiguredSystem::copies).
     fn copy(&self) -> Box<dyn Simulation>;
 
-    /// Continues with another plan, which [agrees](stormglass_plan::plan::OpenPlan::agrees_until) with the present one until after the
+    /// Continues with another plan, which [agrees](stormglass_plan::plan::Plan::agrees_until) with the present one until after the
     /// present time. The result equals that of the other plan from the start.
     ///
     /// # Errors
@@ -163,7 +163,7 @@ pub trait Simulation {
 
     /// The plan with the faults and the phases that its script has chosen so far; `None` if it has no script.
     #[doc(hidden)]
-    fn scripted_plan(&self) -> Option<Arc<OpenPlan>> {
+    fn scripted_plan(&self) -> Option<Arc<Plan>> {
         None
     }
 
@@ -329,7 +329,7 @@ where
         self.world().steady_since()
     }
 
-    fn scripted_plan(&self) -> Option<Arc<OpenPlan>> {
+    fn scripted_plan(&self) -> Option<Arc<Plan>> {
         self.world().scripted_plan()
     }
 

@@ -10,7 +10,7 @@ use stormglass::core::trace::Kind;
 use stormglass::explore::{Case, Sweep};
 use stormglass::files::Source;
 use stormglass::plan::engine::Tracing;
-use stormglass::plan::plan::OpenPlan;
+use stormglass::plan::plan::Plan;
 use stormglass::prelude::*;
 use stormglass_scenarios::registry;
 use tempfile::{TempDir, tempdir};
@@ -47,7 +47,7 @@ fn case(scenario: &str) -> Box<dyn Case> {
     registry().get("programs").unwrap().case(&scenario).unwrap()
 }
 
-fn plan(case: &dyn Case, seed: u64) -> OpenPlan {
+fn plan(case: &dyn Case, seed: u64) -> Plan {
     std::sync::Arc::unwrap_or_clone(case.start(Seed(seed)).unwrap().0)
 }
 
@@ -80,7 +80,7 @@ fn the_result_of_a_seed_depends_neither_on_the_jobs_nor_on_the_seeds_beside_it()
 fn the_seeds_of_a_group_share_only_their_warm_up() {
     let case = case(SCENARIO);
     let (first, warm_up) = (plan(&*case, 16), Time::ZERO + Duration::from_secs(1));
-    let others: Vec<OpenPlan> = (17..31).map(|seed| plan(&*case, seed)).collect();
+    let others: Vec<Plan> = (17..31).map(|seed| plan(&*case, seed)).collect();
     assert!(first.operations[0].at < warm_up);
     for other in &others {
         let expected = if other.cluster == first.cluster { warm_up } else { Time::ZERO };

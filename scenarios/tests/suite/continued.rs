@@ -3,7 +3,7 @@
 use stormglass::core::random::{CausalId, Draws, Purpose, Seed};
 use stormglass::core::time::{Duration, Time};
 use stormglass::plan::engine::Tracing;
-use stormglass::plan::plan::{OpenPlan, Plan};
+use stormglass::plan::plan::Plan;
 use stormglass::subject::FinishedRun;
 use stormglass_scenarios::{library, registry, systems};
 
@@ -17,7 +17,7 @@ const STORMS: [&str; 6] = [
 ];
 
 /// One random edit of the kinds that the minimizer makes, and of their opposites.
-fn edit(plan: &mut OpenPlan, draws: &mut Draws) {
+fn edit(plan: &mut Plan, draws: &mut Draws) {
     let from = Time::from_nanos(draws.below(plan.timeline.end.as_nanos()));
     let (fault, by) =
         (plan.faults.partition_point(|it| it.at < from), Duration::from_millis(draws.below(500)));

@@ -2,7 +2,7 @@
 
 use stormglass::core::time::Duration;
 use stormglass::files::{Override, Source, scenario_text, schema};
-use stormglass::plan::kind::OpenKind;
+use stormglass::plan::kind::Kind;
 use stormglass::plan::nemesis::{Profile, Shape};
 use stormglass_scenarios::{library, registry};
 
@@ -117,12 +117,12 @@ fn timers_that_no_shape_follows_get_a_warning() {
 #[test]
 fn a_profile_beside_a_list_of_kinds_gets_a_warning() {
     let (registry, library) = (registry(), library());
-    let warns = |faults: Option<Vec<OpenKind>>| {
+    let warns = |faults: Option<Vec<Kind>>| {
         let mut scenario = library.load("lock/storm", &registry).unwrap().scenario;
         let nemesis = scenario.nemesis.as_mut().unwrap();
         (nemesis.profile, nemesis.faults, nemesis.except) = (Profile::Network, faults, Vec::new());
         let case = registry.get("lock").unwrap().case(&scenario.into()).unwrap();
         case.warnings().iter().any(|warning| warning.contains("the profile `network` has no effect"))
     };
-    assert!(warns(Some(vec![OpenKind::Crash])) && !warns(None));
+    assert!(warns(Some(vec![Kind::Crash])) && !warns(None));
 }

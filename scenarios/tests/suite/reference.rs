@@ -7,7 +7,7 @@ use std::{env, fs};
 use serde_json::Value;
 use stormglass::files::{parameters, schema};
 use stormglass::plan::fault::Target;
-use stormglass::plan::kind::{Family, OpenKind};
+use stormglass::plan::kind::{Family, Kind};
 use stormglass::plan::nemesis::Profile;
 
 #[test]
@@ -23,7 +23,7 @@ fn the_reference_of_faults_is_up_to_date() {
     let mut page = String::new();
     for family in Family::ALL {
         page += &format!("\n## The family `{family}`\n");
-        for &kind in OpenKind::ALL.iter().filter(|kind| kind.family() == family) {
+        for &kind in Kind::ALL.iter().filter(|kind| kind.family() == family) {
             let (about, example) = (kind.about(), kind.example());
             page +=
                 &format!("\n### {kind}\n\nWith this fault, {about}.\n\n```toml\ninject = {example}\n```\n");

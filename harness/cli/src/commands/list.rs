@@ -9,7 +9,7 @@ use clap::{Args, ValueEnum};
 use stormglass_explore::Subject;
 use stormglass_files::parameters;
 use stormglass_plan::fault::Target;
-use stormglass_plan::kind::{Family, OpenKind};
+use stormglass_plan::kind::{Family, Kind};
 use stormglass_plan::nemesis::Profile;
 use stormglass_report::columns;
 
@@ -134,7 +134,7 @@ fn checks(app: &App, names: &[String]) -> Result<String, UsageError> {
 fn faults() -> String {
     let mut text = String::new();
     for family in Family::ALL {
-        let kinds = OpenKind::ALL.iter().filter(|kind| kind.family() == family);
+        let kinds = Kind::ALL.iter().filter(|kind| kind.family() == family);
         let rows = kinds.flat_map(|&kind| {
             let head = [kind.name().to_owned(), String::new(), String::new(), kind.about().to_owned()];
             std::iter::once(head).chain(parameters::of_kind(kind).into_iter().map(|parameter| {
@@ -156,7 +156,7 @@ fn faults() -> String {
     text.push_str("\n\n");
     let targets = Target::words().map(|(word, meaning)| [word, meaning].map(str::to_owned));
     text.push_str(&columns(["target", "meaning"], targets));
-    let examples = OpenKind::ALL.iter().map(|kind| kind.example().to_owned());
+    let examples = Kind::ALL.iter().map(|kind| kind.example().to_owned());
     text.push_str("\n\nexamples for `inject =`\n  ");
     text.push_str(&examples.collect::<Vec<_>>().join("\n  "));
     text
@@ -164,7 +164,7 @@ fn faults() -> String {
 
 fn profiles() -> String {
     let rows = Profile::ALL.into_iter().map(|profile| {
-        let kinds: Vec<&str> = profile.kinds().map(OpenKind::name).collect();
+        let kinds: Vec<&str> = profile.kinds().map(Kind::name).collect();
         [profile.to_string(), kinds.len().to_string(), kinds.join(", ")]
     });
     columns(["profile", "kinds", "faults"], rows)

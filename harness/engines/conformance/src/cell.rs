@@ -6,7 +6,7 @@ use stormglass_core::random::Seed;
 use stormglass_core::verdict::Verdict;
 use stormglass_explore::{Case, Report, audited};
 use stormglass_plan::engine::Effect;
-use stormglass_plan::kind::OpenKind;
+use stormglass_plan::kind::Kind;
 
 /// The verdict of a run, and the check that decided it.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -45,7 +45,7 @@ impl Cell {
 
     /// Runs a case with this seed, and records the effect of this kind of fault.
     #[must_use]
-    pub fn of(case: &dyn Case, seed: u64, kind: Option<OpenKind>) -> Cell {
+    pub fn of(case: &dyn Case, seed: u64, kind: Option<Kind>) -> Cell {
         match audited(case, Seed(seed)) {
             Ok(report) => Cell::from_report(&report, kind),
             Err(problem) => Cell {
@@ -59,7 +59,7 @@ impl Cell {
 
     /// Creates a cell from the report of a run.
     #[must_use]
-    pub fn from_report(report: &Report, kind: Option<OpenKind>) -> Cell {
+    pub fn from_report(report: &Report, kind: Option<Kind>) -> Cell {
         let check = || report.verdict.check().to_owned();
         let result = match (&report.verdict, &report.expected_loss) {
             (Verdict::Ok, None) => CellResult::Ok,

@@ -5,7 +5,7 @@ use std::num::NonZero;
 use std::thread;
 
 use stormglass_core::facts::Facts;
-use stormglass_plan::kind::OpenKind;
+use stormglass_plan::kind::Kind;
 
 use crate::bug_search::{BugSearch, find_bug};
 use crate::bugs::{BUGS, Bug};
@@ -25,7 +25,7 @@ const STORMS: u64 = 2;
 #[derive(Clone, Debug)]
 pub enum RowSubject {
     /// A single kind of fault: Raft must pass.
-    Fault(OpenKind),
+    Fault(Kind),
     /// A seed of a shipped storm: the system must pass.
     Storm(&'static str, u64),
     /// A planted bug: it must be found.
@@ -84,7 +84,7 @@ fn cores() -> usize {
 /// All rows: each kind of fault, the storms, and the bugs.
 #[must_use]
 pub fn all_subjects() -> Vec<RowSubject> {
-    let faults = OpenKind::ALL
+    let faults = Kind::ALL
         .iter()
         .filter(|kind| kind.unfit(Facts::default()).is_none())
         .map(|&kind| RowSubject::Fault(kind));

@@ -54,9 +54,9 @@ mod tests {
     use crate::engines::EngineId;
     use crate::suite::RowSubject;
     use stormglass_plan::engine::Effect;
-    use stormglass_plan::kind::OpenKind;
+    use stormglass_plan::kind::Kind;
 
-    fn row(kind: OpenKind, ours: (CellResult, u64), theirs: (CellResult, u64)) -> Row {
+    fn row(kind: Kind, ours: (CellResult, u64), theirs: (CellResult, u64)) -> Row {
         let cell = |(result, dropped)| Cell {
             result,
             effect: Some(Effect { dropped, ..Effect::default() }),
@@ -72,10 +72,10 @@ mod tests {
     fn unexplained_differences_are_reported_and_counted() {
         let violated = || CellResult::Violated("linearizable".to_owned());
         let rows = [
-            row(OpenKind::Loss, (CellResult::Ok, 3), (CellResult::Ok, 4)),
-            row(OpenKind::Partition, (CellResult::Ok, 3), (violated(), 3)),
-            row(OpenKind::Sever, (CellResult::Ok, 3), (CellResult::Ok, 0)),
-            row(OpenKind::Wipe, (CellResult::Ok, 3), (CellResult::ExpectedLoss, 3)),
+            row(Kind::Loss, (CellResult::Ok, 3), (CellResult::Ok, 4)),
+            row(Kind::Partition, (CellResult::Ok, 3), (violated(), 3)),
+            row(Kind::Sever, (CellResult::Ok, 3), (CellResult::Ok, 0)),
+            row(Kind::Wipe, (CellResult::Ok, 3), (CellResult::ExpectedLoss, 3)),
         ];
         let (text, unexplained) = table(&rows);
         assert_eq!(unexplained, 2, "{text}");

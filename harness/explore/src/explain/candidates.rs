@@ -7,7 +7,7 @@ use stormglass_core::id::{Address, ClientId, NodeId};
 use stormglass_core::sorted::SortedMap;
 use stormglass_core::time::Time;
 use stormglass_core::verdict::Violation;
-use stormglass_plan::plan::{OpenPlan, PlannedOperation};
+use stormglass_plan::plan::{Plan, PlannedOperation};
 use stormglass_subject::history::Outline;
 use stormglass_subject::{ClientHistory, FinishedRun, Simulation};
 
@@ -53,7 +53,7 @@ pub(super) struct CheckResult {
 impl Candidates<'_> {
     /// A plan that also violates the check without the planted bug shows something else, so it is not accepted. Neither is one whose
     /// settings are invalid, which goes beyond the promise, or which lacks the workload that the measure needs.
-    pub(super) fn run(&self, plan: &Arc<OpenPlan>, resume: Resume<'_>) -> (Attempt, Option<Observed>) {
+    pub(super) fn run(&self, plan: &Arc<Plan>, resume: Resume<'_>) -> (Attempt, Option<Observed>) {
         let check = self.original.check();
         let has_workload = !self.cause.needs_workload
             || plan.cluster == self.trial.plan.cluster && plan.operations == self.trial.plan.operations;
@@ -70,7 +70,7 @@ impl Candidates<'_> {
             .filter(|_| identity.is_some_and(|found| self.is_alike(&found)) && cause.preserves(&self.cause))
             .filter(|_| self.premise.held_at(plan, failed));
         if let (Some(_), Some(correct)) = (&finding, &self.correct_version) {
-            let mut plan = OpenPlan::clone(plan);
+            let mut plan = Plan::clone(plan);
             plan.bug = None;
             let correct = correct.with_plan(Arc::new(plan)).map(|correct| run_check(&correct, check));
             work += correct.as_ref().map_or(RUN_COST, |correct| correct.work);
@@ -136,7 +136,7 @@ fn result(
 }
 
 /// What minimization needs to know about a run and its violation.
-fn finding(plan: &OpenPlan, run: &FinishedRun, outline: &Outline, violation: &Violation) -> Finding {
+fn finding(plan: &Plan, run: &FinishedRun, outline: &Outline, violation: &Violation) -> Finding {
     let operations = violation.operations.iter().map(|&id| outline.operation(id));
     let completed = operations.filter_map(|operation| operation.completed).map(|moment| moment.at);
     let at: Option<Time> = completed.chain(violation.at).max();
@@ -161,7 +161,7 @@ fn finding(plan: &OpenPlan, run: &FinishedRun, outline: &Outline, violation: &Vi
 
 /// The id in the plan of each operation in the history. Clients invoke operations in the plan's order but may skip
 /// some, so each operation is matched with the next equal one of its client.
-fn planned(plan: &OpenPlan, history: &dyn ClientHistory, outline: &Outline) -> Vec<Option<u64>> {
+fn planned(plan: &Plan, history: &dyn ClientHistory, outline: &Outline) -> Vec<Option<u64>> {
     let mut next: SortedMap<ClientId, usize> = SortedMap::new();
     let ids = outline.operations().iter().enumerate().map(|(index, operation)| {
         let from = next.entry(operation.client).or_default();

@@ -14,9 +14,9 @@ use stormglass_core::time::{Duration, Time};
 use stormglass_core::verdict::Violation;
 use stormglass_plan::engine::InjectedFault;
 use stormglass_plan::fault::{
-    Clients, Corrupt, Delay, FailSync, Flap, Hold, Isolate, Loss, OpenFault, Partition, Ring, Sever, Target,
+    Clients, Corrupt, Delay, FailSync, Fault, Flap, Hold, Isolate, Loss, Partition, Ring, Sever, Target,
 };
-use stormglass_plan::plan::OpenPlan;
+use stormglass_plan::plan::Plan;
 use stormglass_subject::FinishedRun;
 use stormglass_subject::judge::{AVAILABILITY, RECOVERS};
 
@@ -49,7 +49,7 @@ enum Connectivity {
 
 impl OutageCause {
     /// The cause of a violation of this run.
-    pub(crate) fn of(plan: &OpenPlan, judged: &JudgedRun, violation: &Violation) -> OutageCause {
+    pub(crate) fn of(plan: &Plan, judged: &JudgedRun, violation: &Violation) -> OutageCause {
         if violation.check == AVAILABILITY.name {
             let connectivity =
                 outage(plan, judged, violation).map_or(Connectivity::All, |(from, until, bound)| {
@@ -77,7 +77,7 @@ impl OutageCause {
 }
 
 /// Whether the violation is one of a share or a percentile, or an outage in which clients have not waited for that long.
-fn needs_workload(plan: &OpenPlan, judged: &JudgedRun, violation: &Violation) -> bool {
+fn needs_workload(plan: &Plan, judged: &JudgedRun, violation: &Violation) -> bool {
     let (Some(bounds), Some(Ok(measures))) = (&plan.availability, &judged.measures) else { return false };
     let is_by = |bounds: &Bounds| {
         bounds.judge_run(measures).violation().is_some_and(|it| it.summary == violation.summary)
@@ -92,7 +92,7 @@ fn needs_workload(plan: &OpenPlan, judged: &JudgedRun, violation: &Violation) ->
 }
 
 /// The time of the outage that the violation reports, and how long it was allowed to last.
-fn outage(plan: &OpenPlan, judged: &JudgedRun, violation: &Violation) -> Option<(Time, Time, Duration)> {
+fn outage(plan: &Plan, judged: &JudgedRun, violation: &Violation) -> Option<(Time, Time, Duration)> {
     let measured = judged.measures.as_ref()?.as_ref().ok()?.measured();
     let is_meant = |scope: String| Some(scope) == violation.subject;
     let service = measured.services.iter().find(|service| is_meant(service.scope.to_string()));
@@ -123,7 +123,7 @@ fn waiting(judged: &JudgedRun, from: Time, until: Time) -> Vec<(Time, Time)> {
 
 /// The largest part of the cluster that was connected for longer than `bound` in total during these spans.
 fn connectivity_during(
-    plan: &OpenPlan,
+    plan: &Plan,
     run: &FinishedRun,
     spans: &[(Time, Time)],
     bound: Duration,
@@ -151,7 +151,7 @@ fn connectivity_during(
 }
 
 /// The size of the largest group at this moment: a node that clients can reach, with all nodes that it can reach.
-fn connected(plan: &OpenPlan, injected_faults: &[InjectedFault], downs: &[Down], at: Time) -> usize {
+fn connected(plan: &Plan, injected_faults: &[InjectedFault], downs: &[Down], at: Time) -> usize {
     let nodes = plan.cluster.nodes();
     let mut links = Links::new(nodes.len());
     for down in downs.iter().filter(|down| down.from <= at && down.until.is_none_or(|until| at < until)) {
@@ -191,35 +191,35 @@ impl Links {
         self.cut.contains(&(one, other)) || self.cut.contains(&(other, one))
     }
 
-    fn apply(&mut self, plan: &OpenPlan, injected: &InjectedFault) {
+    fn apply(&mut self, plan: &Plan, injected: &InjectedFault) {
         let on: Vec<usize> = injected.on.iter().copied().filter(|&index| index < self.nodes).collect();
         let all = 0..self.nodes;
         match &plan.faults[injected.fault].inject.plain() {
-            OpenFault::Partition(Partition { clients, .. }) => {
+            Fault::Partition(Partition { clients, .. }) => {
                 let others: Vec<usize> = all.filter(|index| !on.contains(index)).collect();
                 self.cut_between(&on, &others);
                 self.cut_clients(&on, *clients);
             }
-            OpenFault::WanCut(_) => {
+            Fault::WanCut(_) => {
                 let others: Vec<usize> = all.filter(|index| !on.contains(index)).collect();
                 self.cut_between(&on, &others);
             }
-            OpenFault::Isolate(Isolate { clients, .. }) | OpenFault::Flap(Flap { clients, .. }) => {
+            Fault::Isolate(Isolate { clients, .. }) | Fault::Flap(Flap { clients, .. }) => {
                 self.cut_between(&on, &all.collect::<Vec<_>>());
                 self.cut_clients(&on, *clients);
             }
-            OpenFault::Ring(Ring {}) => {
+            Fault::Ring(Ring {}) => {
                 for node in all.clone() {
                     let neighbours = [(node + 1) % self.nodes, (node + self.nodes - 1) % self.nodes];
                     let far: Vec<usize> = all.clone().filter(|other| !neighbours.contains(other)).collect();
                     self.cut_between(&[node], &far);
                 }
             }
-            OpenFault::Sever(Sever { to, .. }) => self.cut_route(plan, &on, to),
-            OpenFault::Loss(Loss { rate, from, to })
-            | OpenFault::Hold(Hold { rate, from, to, .. })
-            | OpenFault::Corrupt(Corrupt { rate, from, to, .. })
-            | OpenFault::Delay(Delay { rate, from, to, .. })
+            Fault::Sever(Sever { to, .. }) => self.cut_route(plan, &on, to),
+            Fault::Loss(Loss { rate, from, to })
+            | Fault::Hold(Hold { rate, from, to, .. })
+            | Fault::Corrupt(Corrupt { rate, from, to, .. })
+            | Fault::Delay(Delay { rate, from, to, .. })
                 if *rate >= CUT_RATE =>
             {
                 self.cut_route(plan, &on, to);
@@ -227,8 +227,8 @@ impl Links {
                     self.cut_clients(&on, Clients::Cut);
                 }
             }
-            OpenFault::Pause(_) | OpenFault::StallDisk(_) | OpenFault::FullDisk(_) => self.idle.extend(on),
-            OpenFault::FailSync(FailSync { rate, .. }) if *rate >= CUT_RATE => self.idle.extend(on),
+            Fault::Pause(_) | Fault::StallDisk(_) | Fault::FullDisk(_) => self.idle.extend(on),
+            Fault::FailSync(FailSync { rate, .. }) if *rate >= CUT_RATE => self.idle.extend(on),
             _ => {}
         }
     }
@@ -238,7 +238,7 @@ impl Links {
     }
 
     /// Cuts the links from these nodes to the target, or to all nodes if the target is drawn at random.
-    fn cut_route(&mut self, plan: &OpenPlan, on: &[usize], to: &Target) {
+    fn cut_route(&mut self, plan: &Plan, on: &[usize], to: &Target) {
         let to: Vec<usize> = match to {
             Target::Nodes(names) => {
                 names.iter().filter_map(|&name| plan.cluster.index_of(name.into())).collect()
@@ -267,8 +267,7 @@ mod tests {
     use stormglass_core::op::kv::KvOp;
     use stormglass_core::random::{CausalId, Seed};
     use stormglass_plan::effect::Effect;
-    use stormglass_plan::fault::Direction;
-    use stormglass_plan::fault::{Fault, Pause};
+    use stormglass_plan::fault::{Direction, Fault, Pause};
     use stormglass_plan::scenario::{Scenario, TimedFault};
     use stormglass_plan::workload::Kv;
 

@@ -6,7 +6,7 @@ use std::sync::Arc;
 
 use stormglass_core::time::Time;
 use stormglass_plan::engine::Tracing;
-use stormglass_plan::plan::OpenPlan;
+use stormglass_plan::plan::Plan;
 use stormglass_subject::Simulation;
 
 use crate::prepare::Trial;
@@ -22,7 +22,7 @@ const COPIES: usize = 6;
 /// The best plan so far, from which candidates are derived.
 #[derive(Clone)]
 pub(crate) struct Best {
-    pub(crate) plan: Arc<OpenPlan>,
+    pub(crate) plan: Arc<Plan>,
     pub(crate) violated_at: Option<Time>,
     /// The work of its run, in events.
     pub(crate) cost: u64,
@@ -33,7 +33,7 @@ pub(crate) struct Best {
 pub(crate) struct Checkpoints {
     best: Option<Best>,
     /// Runs that could continue with the best plan, each with the plan that it follows, in order of time.
-    copies: Vec<(Arc<OpenPlan>, Box<dyn Simulation>)>,
+    copies: Vec<(Arc<Plan>, Box<dyn Simulation>)>,
     /// Those of real programs. They also stay if they have left the way of the best plan, because other candidates begin alike.
     pub(crate) hosts: Copies,
 }

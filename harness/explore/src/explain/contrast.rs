@@ -6,7 +6,7 @@ use stormglass_core::sorted::SortedSet;
 use stormglass_core::time::Time;
 use stormglass_core::trace::Kind;
 use stormglass_core::verdict::Violation;
-use stormglass_plan::plan::OpenPlan;
+use stormglass_plan::plan::Plan;
 
 use super::single_check::continue_single_check;
 use super::timeline::kind_of;
@@ -32,7 +32,7 @@ pub(crate) fn of(trial: &Trial, violation: &Violation, copies: &mut Copies) -> C
     let mut kept = vec![begun.saturating_sub(1), 0];
     kept.dedup();
     let without_faults = kept.into_iter().filter(|_| begun > 0).find_map(|count| {
-        let mut plan = OpenPlan::clone(&trial.plan);
+        let mut plan = Plan::clone(&trial.plan);
         plan.faults.truncate(count);
         passing(&trial.with_plan(Arc::new(plan)).ok()?, None)
     });

@@ -12,7 +12,7 @@ use stormglass_core::time::Time;
 use stormglass_core::verdict::Violation;
 use stormglass_plan::engine::Tracing;
 use stormglass_plan::kind::Kind;
-use stormglass_plan::plan::OpenPlan;
+use stormglass_plan::plan::Plan;
 use stormglass_plan::problem::Problem;
 use stormglass_plan::scenario::Expect;
 use stormglass_threads::outside::{is_fresh_thread, thread_builder};
@@ -133,7 +133,7 @@ impl Minimizing<'_> {
             premise,
             cause,
         };
-        let run = |plan: &Arc<OpenPlan>, checkpoints: &mut Checkpoints| {
+        let run = |plan: &Arc<Plan>, checkpoints: &mut Checkpoints| {
             candidates.run(plan, &mut |trial| uses_copies.then(|| checkpoints.resume(trial))?).0
         };
         let (start, slowness) = (for_one_check(trial, check), slowness(trial.system.facts()));
@@ -185,7 +185,7 @@ impl Minimizing<'_> {
         };
         // Each further thread would boot the system again, for candidates that are often not needed.
         let options = Options { jobs: if uses_copies { 1 } else { options.jobs }, ..*options };
-        let run = |plan: &Arc<OpenPlan>, checkpoints: &mut Checkpoints| {
+        let run = |plan: &Arc<Plan>, checkpoints: &mut Checkpoints| {
             candidates.run(plan, &mut |trial| checkpoints.resume_hosts(trial))
         };
         let smallest = costly::shrink(&run, failure, &mut checkpoints, &options, &|plan| self.save(plan));
@@ -235,7 +235,7 @@ impl Minimizing<'_> {
     }
 
     /// Saves the best plan so far. It lacks the list of the real files that it reads, because that takes a run.
-    fn save(&self, plan: &OpenPlan) {
+    fn save(&self, plan: &Plan) {
         if let Some(save) = self.save
             && let Ok(file) = stormglass_files::to_toml(&plan.clone().into())
         {
@@ -299,8 +299,8 @@ fn size(trial: &Trial) -> Result<Size, Problem> {
 }
 
 /// The plan as it is kept: it names its engine, counts only this check, and says what it expects.
-fn for_one_check(trial: &Trial, check: &str) -> OpenPlan {
-    let mut plan = OpenPlan::clone(&trial.plan);
+fn for_one_check(trial: &Trial, check: &str) -> Plan {
+    let mut plan = Plan::clone(&trial.plan);
     // A system of a user may have a check with this name.
     let is_named = check != PANIC || trial.setup.subject.checks().iter().any(|info| info.name == check);
     plan.checks = Some(Vec::from_iter(is_named.then(|| check.to_owned())));

@@ -38,7 +38,7 @@ use stormglass_core::sorted::SortedSet;
 use stormglass_core::time::Time;
 use stormglass_core::trace::Trace;
 use stormglass_plan::engine::{InjectedFault, Tracing};
-use stormglass_plan::plan::{OpenPlan, Timeline};
+use stormglass_plan::plan::{Plan, Timeline};
 use stormglass_plan::problem::Problem;
 use stormglass_subject::{ClientHistory, Simulation};
 
@@ -243,7 +243,7 @@ fn record_excerpts(
 /// Also returns the times that were recorded, which are fewer if the recorder became full.
 fn record_spans(
     trial: &Trial,
-    plan: &OpenPlan,
+    plan: &Plan,
     report: &Report,
     survey: &Survey,
     messages: Messages,
@@ -267,14 +267,14 @@ fn traffic(trial: &Trial, simulation: Box<dyn Simulation>) -> Traffic {
     run.map(|run| Traffic::of(plan, &run.request_results(plan))).unwrap_or_default()
 }
 
-fn members(plan: &OpenPlan) -> Vec<Member> {
+fn members(plan: &Plan) -> Vec<Member> {
     let region =
         |address| plan.topology.as_ref().and_then(|topology| topology.region_of(&plan.cluster, address));
     let member = |address| Member { address, region: region(address).map(str::to_owned) };
     (0..plan.cluster.len()).map(|index| member(plan.cluster.address_at(index))).collect()
 }
 
-fn recorded_faults(plan: &OpenPlan, faults: &[InjectedFault]) -> Vec<RecordedFault> {
+fn recorded_faults(plan: &Plan, faults: &[InjectedFault]) -> Vec<RecordedFault> {
     let faults = faults.iter().map(|injected| RecordedFault {
         name: plan.faults[injected.fault].inject.name().to_owned(),
         plan: plan.faults[injected.fault].inject.to_string(),

@@ -7,12 +7,11 @@ use stormglass_availability::Measures;
 use stormglass_core::random::Seed;
 use stormglass_core::sorted::SortedSet;
 use stormglass_core::time::Time;
-use stormglass_core::trace::Trace;
-use stormglass_core::trace::{Note, Record};
+use stormglass_core::trace::{Note, Record, Trace};
 use stormglass_core::verdict::{Verdict, Violation};
 use stormglass_plan::effect::Effects;
 use stormglass_plan::engine::{Effect, Tracing};
-use stormglass_plan::plan::{OpenPlan, Plan};
+use stormglass_plan::plan::Plan;
 use stormglass_plan::probe::Probe;
 use stormglass_plan::problem::Problem;
 use stormglass_subject::history::Outline;
@@ -164,7 +163,7 @@ fn stuck_threads(events: &[Record]) -> Vec<String> {
 }
 
 /// The total effect of each kind of fault, with the number of operations that were in progress during these faults.
-fn effects(plan: &OpenPlan, run: &FinishedRun, outline: &Outline) -> Effects {
+fn effects(plan: &Plan, run: &FinishedRun, outline: &Outline) -> Effects {
     let mut effects: Effects = BTreeMap::new();
     let operations = outline.operations();
     let invoked: Vec<Time> = operations.iter().map(|operation| operation.invoked.at).collect();

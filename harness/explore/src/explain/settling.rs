@@ -11,9 +11,9 @@ use stormglass_core::system::Role;
 use stormglass_core::time::{Duration, Time};
 use stormglass_plan::boot::are_shared;
 use stormglass_plan::engine::Tracing;
-use stormglass_plan::kind::OpenKind;
+use stormglass_plan::kind::Kind;
 use stormglass_plan::nemesis::Shape;
-use stormglass_plan::plan::{OpenPlan, PlannedOperation, Timeline};
+use stormglass_plan::plan::{Plan, PlannedOperation, Timeline};
 use stormglass_plan::problem::Problem;
 
 use super::audit::run_catching_panics;
@@ -70,7 +70,7 @@ impl Prepared {
                 && !matches!(scenario.shape_of(seed, facts), Shape::Long | Shape::Lasting)
                 && trial.setup.search.is_possible()
                 && plan.changes.steps.is_empty()
-                && plan.faults.iter().all(|it| it.timed().is_none() && it.inject.kind() != OpenKind::Forget)
+                && plan.faults.iter().all(|it| it.timed().is_none() && it.inject.kind() != Kind::Forget)
         };
         plan.script.is_none()
             && plan.operations.last().is_some_and(|last| last.at >= plan.timeline.settle)
@@ -141,7 +141,7 @@ fn steady_time(trial: &Trial, earliest: Time, latest: Time) -> Option<Time> {
 }
 
 /// The plan with its last phase at this time.
-fn settled_at(plan: &OpenPlan, settle: Time) -> OpenPlan {
+fn settled_at(plan: &Plan, settle: Time) -> Plan {
     let (mut plan, old) = (plan.clone(), plan.timeline.settle);
     for operation in plan.operations.iter_mut().filter(|it| it.at >= old) {
         operation.at = settle + operation.at.since(old);
@@ -152,7 +152,7 @@ fn settled_at(plan: &OpenPlan, settle: Time) -> OpenPlan {
 
 /// The plan with a faster last phase, which has less new work before its final reads. `None` if it has no such reads of keys, or no writes:
 /// its checks may then need the time.
-fn hurried(plan: &OpenPlan) -> Option<OpenPlan> {
+fn hurried(plan: &Plan) -> Option<Plan> {
     let (mut plan, Timeline { settle, end, .. }) = (plan.clone(), plan.timeline);
     let is_read = |it: &PlannedOperation| it.op.kind() == "read" && it.op.key().is_some();
     let first_write = plan.operations.iter().position(|it| it.at >= settle && !is_read(it))?;

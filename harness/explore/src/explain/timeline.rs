@@ -35,10 +35,9 @@ use stormglass_core::history::OperationId;
 use stormglass_core::id::Address;
 use stormglass_core::time::{Duration, Time};
 use stormglass_core::trace::{Details, Kind, Record, Trace, Untimed, parents};
-use stormglass_core::verdict::Violation;
-use stormglass_core::verdict::ViolationDetails;
+use stormglass_core::verdict::{Violation, ViolationDetails};
 use stormglass_plan::engine::InjectedFault;
-use stormglass_plan::plan::{OpenPlan, Plan};
+use stormglass_plan::plan::Plan;
 
 use stormglass_subject::internal::vocabulary::Vocabulary;
 use stormglass_subject::{AnySystem, ClientHistory, Simulation};
@@ -70,7 +69,7 @@ const UNEQUALLED: &str = "   ← not in a run that passes";
 
 /// A traced run, with what its timeline needs.
 pub(crate) struct TracedRun<'r> {
-    pub(crate) plan: &'r OpenPlan,
+    pub(crate) plan: &'r Plan,
     pub(crate) history: &'r dyn ClientHistory,
     pub(crate) outline: &'r Outline,
     pub(crate) injected_faults: &'r [InjectedFault],
@@ -98,7 +97,7 @@ impl TracedRun<'_> {
 }
 
 /// When the faults of a run have begun and ended.
-pub(crate) fn faults(plan: &OpenPlan, injected: &[InjectedFault], names: &HostNames) -> Vec<Line> {
+pub(crate) fn faults(plan: &Plan, injected: &[InjectedFault], names: &HostNames) -> Vec<Line> {
     let of_fault = |it: &InjectedFault| {
         let inject = &plan.faults[it.fault].inject;
         let end =

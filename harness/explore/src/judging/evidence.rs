@@ -7,7 +7,7 @@ use stormglass_core::counts::Counts;
 use stormglass_core::coverage::Coverage;
 use stormglass_core::evidence::{Finding, Topic};
 use stormglass_core::verdict::Verdict;
-use stormglass_plan::kind::OpenKind;
+use stormglass_plan::kind::Kind;
 use stormglass_subject::internal::incidents::{Incident, incidents};
 use stormglass_subject::internal::{EVERY_KIND, SERVICE_CHECKS, SERVICE_JOBS, SERVICE_MEMBERS, count_reads};
 use stormglass_subject::judge::RECOVERS;
@@ -129,7 +129,7 @@ fn count_failovers(trial: &Trial, run: &FinishedRun, incidents: &[Incident], cou
 fn count_missed_crashes(trial: &Trial, run: &FinishedRun, counts: &mut Counts) {
     for injected in run.injected_faults.iter().filter(|it| !it.on.is_empty() && trial.setup.is_drill) {
         let fault = &trial.plan.faults[injected.fault];
-        if let (Some(index), OpenKind::Crash | OpenKind::CrashAtPoint | OpenKind::CrashInRecovery) =
+        if let (Some(index), Kind::Crash | Kind::CrashAtPoint | Kind::CrashInRecovery) =
             (fault.timed(), fault.inject.kind())
         {
             Topic::Fault.claim(&format!("fault[{index}]"), counts).judged_or(

@@ -8,8 +8,8 @@ use std::cell::LazyCell;
 use stormglass_core::disk::CrashLoss;
 use stormglass_core::verdict::Verdict;
 use stormglass_plan::engine::BudgetExceeded;
-use stormglass_plan::fault::{Crash, OpenFault};
-use stormglass_plan::plan::OpenPlan;
+use stormglass_plan::fault::{Crash, Fault};
+use stormglass_plan::plan::Plan;
 use stormglass_subject::judge::AVAILABILITY;
 
 use crate::names::OUTSIDE;
@@ -43,10 +43,10 @@ pub(crate) fn remove(
 }
 
 /// The same plan without a loss of data. A wiped node is down for the same time.
-pub(crate) fn intact(plan: &OpenPlan) -> OpenPlan {
+pub(crate) fn intact(plan: &Plan) -> Plan {
     let mut intact = plan.clone();
     for fault in &mut intact.faults {
-        if let OpenFault::Wipe(wipe) = &fault.inject {
+        if let Fault::Wipe(wipe) = &fault.inject {
             fault.inject =
                 Crash { target: wipe.target.clone(), after_effects: None, unsynced: CrashLoss::Everything }
                     .into();

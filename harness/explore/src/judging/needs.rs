@@ -8,8 +8,8 @@ use std::sync::Arc;
 use stormglass_core::verdict::Verdict;
 use stormglass_plan::diagnosis::Needs;
 use stormglass_plan::hazard::Hazard;
-use stormglass_plan::kind::OpenKind;
-use stormglass_plan::plan::OpenPlan;
+use stormglass_plan::kind::Kind;
+use stormglass_plan::plan::Plan;
 use stormglass_plan::probe::Probe;
 
 use crate::identity::Identity;
@@ -56,10 +56,10 @@ impl Symptom {
 
 /// The gentler plans that have run, with their symptoms. All failures of one run share them.
 #[derive(Default)]
-pub(crate) struct GentlerRuns(Vec<(Arc<OpenPlan>, Vec<Symptom>)>);
+pub(crate) struct GentlerRuns(Vec<(Arc<Plan>, Vec<Symptom>)>);
 
 impl GentlerRuns {
-    pub(crate) fn add_passed(&mut self, plan: Arc<OpenPlan>) {
+    pub(crate) fn add_passed(&mut self, plan: Arc<Plan>) {
         self.0.push((plan, Vec::new()));
     }
 
@@ -106,7 +106,7 @@ impl GentlerRuns {
     }
 
     /// The trial of this plan, if it has the symptom.
-    fn failing(&mut self, trial: &Trial, plan: OpenPlan, symptom: &Symptom) -> Option<Trial> {
+    fn failing(&mut self, trial: &Trial, plan: Plan, symptom: &Symptom) -> Option<Trial> {
         let gentler = trial.gentler(Arc::new(plan))?;
         let index = self.0.iter().position(|(plan, _)| *plan == gentler.plan).unwrap_or_else(|| {
             self.0.push((gentler.plan.clone(), symptoms(&gentler)));
@@ -180,6 +180,6 @@ fn everyday_faults(trial: &Trial) -> String {
     format!("{among}{}", all.join(", "))
 }
 
-fn names(kinds: &[OpenKind]) -> Vec<&'static str> {
+fn names(kinds: &[Kind]) -> Vec<&'static str> {
     kinds.iter().map(|kind| kind.name()).collect()
 }

@@ -2,7 +2,7 @@
 
 use stormglass_core::coverage::Coverage;
 use stormglass_core::verdict::Verdict;
-use stormglass_plan::fault::OpenFault;
+use stormglass_plan::fault::Fault;
 use stormglass_subject::history::Outline;
 use stormglass_subject::{FinishedRun, WARNED};
 
@@ -19,7 +19,7 @@ pub(super) fn add_warnings(trial: &Trial, run: &mut FinishedRun, outline: &Outli
         .map(|it| format!("the plan's `checks` leave out {}, which is VIOLATED: {}", it.check, it.summary));
     let is_misplaced = run.injected_faults.iter().any(|injected| {
         let fault = &trial.plan.faults[injected.fault].inject;
-        matches!(fault, OpenFault::Preempt(it) if it.place.is_some()) && injected.effect.is_none()
+        matches!(fault, Fault::Preempt(it) if it.place.is_some()) && injected.effect.is_none()
     });
     let misplaced = is_misplaced.then(|| {
         "the race was NOT CHECKED: no thread has reached the `place` of `preempt`, which moves with the code; run the storm".to_owned()

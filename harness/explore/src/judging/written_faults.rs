@@ -5,13 +5,13 @@ use stormglass_core::coverage::Coverage;
 use stormglass_core::sorted::SortedMap;
 use stormglass_plan::engine::InjectedFault;
 use stormglass_plan::internal::script::is_tried;
-use stormglass_plan::kind::OpenKind;
-use stormglass_plan::plan::OpenPlan;
+use stormglass_plan::kind::Kind;
+use stormglass_plan::plan::Plan;
 
 use crate::report::TARGETS;
 
 /// Counts for each written fault the members that it hit, and as excused those that the budget spared.
-pub(crate) fn count_targets(plan: &OpenPlan, injected: &[InjectedFault], counts: &mut Counts) {
+pub(crate) fn count_targets(plan: &Plan, injected: &[InjectedFault], counts: &mut Counts) {
     let none = Coverage::new(TARGETS, 0, 0);
     let mut targets: SortedMap<u64, Coverage> =
         plan.faults.iter().filter(|it| !is_tried(it.id)).filter_map(|it| Some((it.timed()?, none))).collect();
@@ -22,7 +22,7 @@ pub(crate) fn count_targets(plan: &OpenPlan, injected: &[InjectedFault], counts:
         };
         // A port, a request or a kind of message that never occurred is a target that was missed, perhaps because its name is mistyped.
         let fault = &plan.faults[injected.fault].inject;
-        if (fault.unlimited() != fault || fault.kind() == OpenKind::Exchange) && injected.effect.is_none() {
+        if (fault.unlimited() != fault || fault.kind() == Kind::Exchange) && injected.effect.is_none() {
             continue;
         }
         // A region may have only clients, and these are not listed.

@@ -6,8 +6,8 @@ use stormglass_core::cluster::Cluster;
 use stormglass_core::numbered::sort_by_number;
 use stormglass_core::random::{CausalId, Draws, Purpose, Seed, mix};
 use stormglass_core::time::{Duration, Time};
-use stormglass_plan::kind::OpenKind;
-use stormglass_plan::plan::{OpenPlan, OpenPlannedFault, PlannedOperation, Timeline};
+use stormglass_plan::kind::Kind;
+use stormglass_plan::plan::{Plan, PlannedFault, PlannedOperation, Timeline};
 use stormglass_plan::problem::Problem;
 use stormglass_plan::scenario::{Phases, Scenario};
 use stormglass_plan::workload::Workload;
@@ -67,7 +67,7 @@ impl Ground {
         form
     }
 
-    fn plan_of(&self, form: Form, seed: Seed, draws: &mut Draws) -> Result<OpenPlan, Problem> {
+    fn plan_of(&self, form: Form, seed: Seed, draws: &mut Draws) -> Result<Plan, Problem> {
         let mut plan = self.plan().clone();
         (plan.seed, plan.names, plan.order, plan.faults) = (seed, form.names, form.order, form.faults);
         (plan.operations, plan.waits) = Default::default();
@@ -102,7 +102,7 @@ impl Ground {
     }
 
     /// The operations of a workload. There are none during a boot, so that runs can share it.
-    fn operations(&self, workload: Workload, plan: &OpenPlan) -> Result<Vec<PlannedOperation>, Problem> {
+    fn operations(&self, workload: Workload, plan: &Plan) -> Result<Vec<PlannedOperation>, Problem> {
         let Timeline { chaos, heal, settle, end, .. } = plan.timeline;
         let first = plan.boot.as_ref().map_or(Time::ZERO, |boot| boot.until.min(chaos));
         let mut scenario = Scenario::named(&plan.scenario).system(&plan.system).workload(workload);
@@ -129,7 +129,7 @@ impl Ground {
     }
 
     /// A seed of the scenario, which assumes no more than the exact plan.
-    fn seed_with(&self, kinds: &[OpenKind], seed: Seed) -> Result<Trial, Problem> {
+    fn seed_with(&self, kinds: &[Kind], seed: Seed) -> Result<Trial, Problem> {
         let scenario =
             self.scenario.as_ref().ok_or_else(|| Problem::new("seeds-with", "the scenario is missing"))?;
         let has_all = |it: &Trial| {
@@ -164,19 +164,19 @@ impl Ground {
     }
 }
 
-pub(super) fn checked(like: &Trial, plan: OpenPlan) -> Result<Trial, Problem> {
+pub(super) fn checked(like: &Trial, plan: Plan) -> Result<Trial, Problem> {
     plan.problems().into_iter().next().map_or(Ok(()), Err)?;
     let trial = like.with_plan(Arc::new(plan))?;
     check_plan(&*trial.setup.subject, &*trial.system, &trial.plan)?;
     crate::prepare::check_engine(&trial, true).map(|()| trial)
 }
 
-fn repetitions(repeated: &Repeated, timeline: Timeline, draws: &mut Draws) -> Vec<OpenPlannedFault> {
+fn repetitions(repeated: &Repeated, timeline: Timeline, draws: &mut Draws) -> Vec<PlannedFault> {
     let Repeated { at, every, random, lasts, ref after, ref inject } = *repeated;
     let spread = if random { every.saturating_sub(lasts) } else { Duration::ZERO };
     let times = (0..REPETITIONS).map(|round| at + every * round + up_to(spread, draws));
     let fault = |at: Time| {
-        let mut fault = OpenPlannedFault::new(0, at, timeline.heal.min(at + lasts), inject.clone());
+        let mut fault = PlannedFault::new(0, at, timeline.heal.min(at + lasts), inject.clone());
         fault.after.clone_from(after);
         fault
     };

@@ -6,9 +6,9 @@ use serde::{Deserialize, Serialize};
 use stormglass_core::random::Ratio;
 use stormglass_core::time::{Duration, Time};
 use stormglass_files::plan_file::internal::OperationLine;
-use stormglass_plan::fault::{Crash, OpenFault};
-use stormglass_plan::kind::{Family, OpenKind};
-use stormglass_plan::plan::{Disks, Network, OpenPlan, OpenPlannedFault, Timeline};
+use stormglass_plan::fault::{Crash, Fault};
+use stormglass_plan::kind::{Family, Kind};
+use stormglass_plan::plan::{Disks, Network, Plan, PlannedFault, Timeline};
 use stormglass_plan::trigger::{NodeChoice, NodeEvent, Trigger};
 use stormglass_plan::workload::Workload;
 
@@ -17,7 +17,7 @@ use stormglass_plan::workload::Workload;
 #[serde(rename_all = "kebab-case", deny_unknown_fields, default)]
 pub(super) struct Form {
     /// If it is set, the plans are seeds of the present scenario, which keep only the drawn faults of these kinds. No other key applies then.
-    pub(super) seeds_with: Option<Vec<OpenKind>>,
+    pub(super) seeds_with: Option<Vec<Kind>>,
     pub(super) slack: Duration,
     pub(super) stretch: Option<Ratio>,
     pub(super) timeline: Option<Timeline>,
@@ -28,7 +28,7 @@ pub(super) struct Form {
     pub(super) names: BTreeMap<String, NodeChoice>,
     pub(super) order: Vec<[u64; 2]>,
     pub(super) repeated: Vec<Repeated>,
-    pub(super) faults: Vec<OpenPlannedFault>,
+    pub(super) faults: Vec<PlannedFault>,
     pub(super) operations: Vec<OperationLine>,
 }
 
@@ -44,7 +44,7 @@ pub(super) struct Repeated {
     pub(super) lasts: Duration,
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub(super) after: Option<Trigger>,
-    pub(super) inject: OpenFault,
+    pub(super) inject: Fault,
 }
 
 /// How often one fault is repeated at most.
@@ -52,7 +52,7 @@ pub(super) const REPETITIONS: u64 = 500;
 
 impl Form {
     /// The steps of a plan as they are.
-    pub(super) fn of(plan: &OpenPlan) -> Form {
+    pub(super) fn of(plan: &Plan) -> Form {
         Form {
             timeline: Some(plan.timeline),
             names: plan.names.clone(),
@@ -113,7 +113,7 @@ impl Form {
             .map(|it| &mut it.inject)
             .chain(form.repeated.iter_mut().map(|it| &mut it.inject))
         {
-            if let OpenFault::Crash(Crash { after_effects: Some(effects), .. }) = fault {
+            if let Fault::Crash(Crash { after_effects: Some(effects), .. }) = fault {
                 *effects = effects.checked_add_signed(later)?;
             }
         }
@@ -148,12 +148,12 @@ pub(super) const fn scaled(span: Duration, per_mille: u64) -> Duration {
 }
 
 /// Whether a system survives only so much of this fault. Forms never repeat it, or make it longer or stronger.
-pub(super) fn is_bounded(fault: &OpenFault) -> bool {
+pub(super) fn is_bounded(fault: &Fault) -> bool {
     let kind = fault.kind();
-    kind.destroys() || kind.family() == Family::Clock || matches!(kind, OpenKind::Surge | OpenKind::HotKey)
+    kind.destroys() || kind.family() == Family::Clock || matches!(kind, Kind::Surge | Kind::HotKey)
 }
 
-pub(super) fn has_fixed_length(fault: &OpenPlannedFault) -> bool {
+pub(super) fn has_fixed_length(fault: &PlannedFault) -> bool {
     fault.timed().is_some() || is_bounded(&fault.inject)
 }
 

@@ -4,9 +4,9 @@ use stormglass_core::internal::CheckFacts;
 use stormglass_core::random::Ratio;
 use stormglass_core::time::{Duration, Time};
 use stormglass_plan::fault::Target;
-use stormglass_plan::kind::OpenKind;
-use stormglass_plan::plan::{OpenPlan, OpenPlannedFault};
-use stormglass_plan::scenario::OpenScenario;
+use stormglass_plan::kind::Kind;
+use stormglass_plan::plan::{Plan, PlannedFault};
+use stormglass_plan::scenario::Scenario;
 use stormglass_subject::judge::{AVAILABILITY, WITHIN_BOUNDS};
 
 use super::evidence::FormName;
@@ -41,11 +41,11 @@ pub(super) enum Freedom {
 }
 
 impl Ground {
-    pub(super) fn plan(&self) -> &OpenPlan {
+    pub(super) fn plan(&self) -> &Plan {
         &self.exact.plan
     }
 
-    pub(super) fn scenario(&self) -> Option<&OpenScenario> {
+    pub(super) fn scenario(&self) -> Option<&Scenario> {
         match &self.scenario.as_ref()?.source {
             PlanSource::Scenario(scenario) => Some(scenario),
             PlanSource::Plan(..) => None,
@@ -62,7 +62,7 @@ impl Ground {
 
     /// Whether the user has written a script, or faults or changes, which the plan may have lost.
     pub(super) fn has_premise(&self) -> bool {
-        let is_drill = |it: &OpenScenario| !it.faults.is_empty() || !it.changes.steps.is_empty();
+        let is_drill = |it: &Scenario| !it.faults.is_empty() || !it.changes.steps.is_empty();
         self.plan().script.is_some() || self.has_written_faults() || self.scenario().is_some_and(is_drill)
     }
 
@@ -120,7 +120,7 @@ impl Ground {
     }
 
     /// Gives a written fault the targets back that minimizing has replaced with numbers. Returns whether its targets are now as written.
-    pub(super) fn restore_targets(&self, fault: &mut OpenPlannedFault) -> bool {
+    pub(super) fn restore_targets(&self, fault: &mut PlannedFault) -> bool {
         let written = self
             .scenario()
             .zip(fault.timed())
@@ -140,10 +140,10 @@ impl Ground {
 
     /// Seeds of the scenario that keep only the drawn faults of the kinds which the exact plan has.
     pub(super) fn seeds(&self) -> Option<Form> {
-        let is_needed = |kind: &OpenKind| {
+        let is_needed = |kind: &Kind| {
             self.plan().faults.iter().any(|it| it.timed().is_none() && it.inject.kind() == *kind)
         };
-        let kinds = OpenKind::ALL.iter().copied().filter(is_needed).collect();
+        let kinds = Kind::ALL.iter().copied().filter(is_needed).collect();
         self.scenario().map(|_| Form { seeds_with: Some(kinds), ..Form::default() })
     }
 

@@ -8,9 +8,9 @@ use std::sync::Arc;
 use stormglass_core::random::{Draws, Seed};
 use stormglass_core::sorted::SortedMap;
 use stormglass_core::time::{Duration, Time};
-use stormglass_plan::fault::{OpenFault, Target};
-use stormglass_plan::kind::{Family, OpenKind};
-use stormglass_plan::plan::{OpenPlan, OpenPlannedFault};
+use stormglass_plan::fault::{Fault, Target};
+use stormglass_plan::kind::{Family, Kind};
+use stormglass_plan::plan::{Plan, PlannedFault};
 use stormglass_plan::trigger::Trigger;
 
 use super::form::{Form, REPETITIONS, Repeated, has_fixed_length, is_bounded, scaled};
@@ -27,16 +27,16 @@ const FACTORS: [u64; 8] = [60, 250, 500, 500, 750, 1400, 2000, 3000];
 
 pub(super) struct Mutator<'m> {
     ground: &'m Ground,
-    seeds: Vec<Arc<OpenPlan>>,
-    kinds: SortedMap<OpenKind, Drawn>,
+    seeds: Vec<Arc<Plan>>,
+    kinds: SortedMap<Kind, Drawn>,
     /// The kinds that a form may get in addition to its own.
-    everyday: Vec<OpenKind>,
+    everyday: Vec<Kind>,
 }
 
 /// What the seeds have of one kind of fault.
 #[derive(Default)]
 struct Drawn {
-    faults: Vec<OpenPlannedFault>,
+    faults: Vec<PlannedFault>,
     longest: Duration,
     /// The most in one seed.
     count: u64,
@@ -48,10 +48,10 @@ impl<'m> Mutator<'m> {
             ground.scenario.as_ref().and_then(|it| it.draw(&it.source, Seed(seed)).ok()).map(|it| it.plan)
         };
         let (seeds, mut kinds) =
-            (Vec::from_iter((0..SEEDS).filter_map(draw)), SortedMap::<OpenKind, Drawn>::new());
+            (Vec::from_iter((0..SEEDS).filter_map(draw)), SortedMap::<Kind, Drawn>::new());
         let may_lose_power = ground.plan().faults.iter().any(|it| loses_power(&it.inject));
         for plan in seeds.iter().chain([&ground.exact.plan]) {
-            let mut counts = SortedMap::<OpenKind, u64>::new();
+            let mut counts = SortedMap::<Kind, u64>::new();
             for fault in plan.faults.iter().filter(|it| !has_fixed_length(it)) {
                 let (drawn, count) = (
                     kinds.entry(fault.inject.kind()).or_default(),
@@ -69,13 +69,13 @@ impl<'m> Mutator<'m> {
         let modes = || {
             ground.scenario().into_iter().flat_map(|it| it.modes.values().flat_map(|modes| modes.values()))
         };
-        let is_everyday = |kind: &OpenKind| {
-            (matches!(kind.family(), Family::Network | Family::Process) || *kind == OpenKind::SlowDisk)
-                && ![OpenKind::Corrupt, OpenKind::Only].contains(kind)
+        let is_everyday = |kind: &Kind| {
+            (matches!(kind.family(), Family::Network | Family::Process) || *kind == Kind::SlowDisk)
+                && ![Kind::Corrupt, Kind::Only].contains(kind)
                 && !modes().any(|mode| mode.except.contains(kind))
         };
         // Short crashes, cuts and delays bring most races about.
-        let favoured = [OpenKind::Crash, OpenKind::Delay, OpenKind::Isolate]
+        let favoured = [Kind::Crash, Kind::Delay, Kind::Isolate]
             .repeat(3)
             .into_iter()
             .filter(|it| kinds.get(it).is_some());
@@ -128,9 +128,8 @@ impl<'m> Mutator<'m> {
         let (start, is_storm) =
             (self.ground.start().min(timeline.chaos), form.workload.is_some() || !form.repeated.is_empty());
         let (span, count) = (timeline.chaos.since(start), form.faults.len() + form.repeated.len());
-        let is_like = |seed: &&Arc<OpenPlan>| {
-            seed.topology == self.ground.plan().topology && seed.network.links.is_empty()
-        };
+        let is_like =
+            |seed: &&Arc<Plan>| seed.topology == self.ground.plan().topology && seed.network.links.is_empty();
         let seed = draws.pick(&self.seeds).filter(is_like);
         match draws.below(19) {
             16 if count > 3 => form.repeated.retain(|_| draws.below(2) == 0),
@@ -149,7 +148,7 @@ impl<'m> Mutator<'m> {
                 form.insert(at, scaled(span, factor / if is_storm { 2 } else { 8 }).rough());
             }
             4..=6 if is_storm && count < FAULTS => {
-                let OpenPlannedFault { at, until, after, inject, .. } =
+                let PlannedFault { at, until, after, inject, .. } =
                     self.lent(*draws.pick(&self.everyday)?, draws)?;
                 let lasts = until.since(at).rough().min(span);
                 let every = (span / draws.between(2, 24)).rough().max(lasts);
@@ -178,7 +177,7 @@ impl<'m> Mutator<'m> {
             form.timeline
                 .map_or(0, |all| all.chaos.max(it.at).since(it.at).as_nanos() / it.every.as_nanos().max(1))
         };
-        let is_usual = |kind: OpenKind| {
+        let is_usual = |kind: Kind| {
             let most = self
                 .kinds
                 .get(&kind)
@@ -231,13 +230,13 @@ impl<'m> Mutator<'m> {
 
     fn vary(
         &self,
-        (inject, after, lasts): (&mut OpenFault, &mut Option<Trigger>, &mut Duration),
+        (inject, after, lasts): (&mut Fault, &mut Option<Trigger>, &mut Duration),
         factor: u64,
         draws: &mut Draws,
     ) -> Option<()> {
         let (longest, other) = (self.kinds.get(&inject.kind())?.longest, self.lent(inject.kind(), draws)?);
         let own = inject.targets();
-        let aim = |fault: &mut OpenFault, targets: Vec<Target>| {
+        let aim = |fault: &mut Fault, targets: Vec<Target>| {
             fault.targets_mut().into_iter().zip(targets).for_each(|(it, new)| *it = new);
         };
         match draws.below(6) {
@@ -252,7 +251,7 @@ impl<'m> Mutator<'m> {
         Some(())
     }
 
-    fn lent(&self, kind: OpenKind, draws: &mut Draws) -> Option<OpenPlannedFault> {
+    fn lent(&self, kind: Kind, draws: &mut Draws) -> Option<PlannedFault> {
         draws.pick(&self.kinds.get(&kind)?.faults).filter(|it| !is_bounded(&it.inject)).cloned()
     }
 }

@@ -4,10 +4,9 @@ use stormglass_core::id::NodeId;
 use stormglass_core::system::Role;
 use stormglass_core::time::{Duration, Time};
 use stormglass_files::plan_file::internal::OperationLine;
-use stormglass_plan::fault::TargetNode;
-use stormglass_plan::fault::{OpenFault, Target};
+use stormglass_plan::fault::{Fault, Target, TargetNode};
 use stormglass_plan::internal::points::{Point, Reached};
-use stormglass_plan::plan::OpenPlannedFault;
+use stormglass_plan::plan::PlannedFault;
 use stormglass_plan::trigger::{NodeChoice, NodeEvent, Stage, Trigger};
 
 use super::form::{Form, is_bounded};
@@ -53,14 +52,11 @@ pub(super) fn forms(ground: &Ground, run: &Outcome) -> Vec<Form> {
 /// the operation, or after so many effects.
 fn inside_operation(form: &Form, effects: u32) -> Option<Form> {
     let mut form = form.clone();
-    let is_inside = |it: &&mut OpenPlannedFault| {
-        matches!(
-            (&it.after, &it.inject),
-            (Some(Trigger::Step { kind: Stage::Invoked, .. }), OpenFault::Crash(_))
-        )
+    let is_inside = |it: &&mut PlannedFault| {
+        matches!((&it.after, &it.inject), (Some(Trigger::Step { kind: Stage::Invoked, .. }), Fault::Crash(_)))
     };
     let fault = form.faults.iter_mut().rfind(is_inside)?;
-    let OpenFault::Crash(crash) = &mut fault.inject else { return None };
+    let Fault::Crash(crash) = &mut fault.inject else { return None };
     crash.after_effects = (effects > 0).then_some(effects);
     fault.after = Some(if effects > 0 {
         fault.after.take()?.delayed(Duration::ZERO)
@@ -205,7 +201,7 @@ impl Rewriter<'_> {
     /// Calls each node of a fault by a name, if its point or its role tells it from its peers.
     fn name_nodes(
         &mut self,
-        fault: &mut OpenPlannedFault,
+        fault: &mut PlannedFault,
         hit: &[usize],
         of_point: Option<usize>,
         roles: &[Option<Role>],

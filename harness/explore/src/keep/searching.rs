@@ -1,6 +1,6 @@
 //! Looks for a failure whose file has no forms, or was made on an older model: near its plan, and then in seeds of its scenario.
 
-use stormglass_plan::plan::OpenPlan;
+use stormglass_plan::plan::Plan;
 
 use super::drawing::{Variant, checked};
 use super::evidence::{Evidence, FormName};
@@ -118,7 +118,7 @@ fn nearby(ground: &Ground, form: &Form, number: u64) -> Option<Trial> {
         return Some(trial);
     }
     // Some edits leave the draws alone, so some runs keep the seed.
-    checked(&trial, OpenPlan { seed: ground.plan().seed, ..OpenPlan::clone(&trial.plan) }).ok()
+    checked(&trial, Plan { seed: ground.plan().seed, ..Plan::clone(&trial.plan) }).ok()
 }
 
 /// What the exact run and the nearby ones lack, unless one of them has the whole situation of the plan.

@@ -7,8 +7,8 @@ use std::collections::BTreeMap;
 
 use stormglass_core::random::mix;
 use stormglass_plan::internal::secrets;
-use stormglass_plan::plan::OpenPlan;
-use stormglass_plan::scenario::OpenScenario;
+use stormglass_plan::plan::Plan;
+use stormglass_plan::scenario::Scenario;
 use toml::{Table, Value};
 
 /// The written faults. They do not replace those of the plan.
@@ -17,12 +17,12 @@ pub(super) const FAULTS: &str = "fault";
 const NO_SETTINGS: [&str; 3] = ["variables.secrets", "set-up.stack.gaps", "set-up.stack.guesses"];
 
 /// The checksums, in tables that are nested like the settings.
-pub(super) fn checksums(scenario: &OpenScenario) -> Table {
+pub(super) fn checksums(scenario: &Scenario) -> Table {
     settings(scenario).iter().map(|(key, value)| (key.clone(), checksum(value))).collect()
 }
 
 /// Applies to the plan what has changed in the scenario since it had the checksums `then`. Returns the paths of these settings.
-pub(super) fn follow(plan: &mut OpenPlan, scenario: &OpenScenario, then: &Table) -> Vec<String> {
+pub(super) fn follow(plan: &mut Plan, scenario: &Scenario, then: &Table) -> Vec<String> {
     let (now, mut paths) = (settings(scenario), Vec::new());
     let (modes_then, modes_now) = (table(then, "modes"), table(&now, "modes"));
     for mode in modes_then.keys().filter(|mode| modes_now.contains_key(*mode)) {
@@ -55,7 +55,7 @@ pub(super) fn follow(plan: &mut OpenPlan, scenario: &OpenScenario, then: &Table)
     paths
 }
 
-fn settings(scenario: &OpenScenario) -> Table {
+fn settings(scenario: &Scenario) -> Table {
     let mut modes = BTreeMap::new();
     for (group, all) in &scenario.modes {
         let with_settings = all.iter().filter(|(_, mode)| !mode.params.is_empty());

@@ -7,8 +7,8 @@ use stormglass_core::sorted::SortedSet;
 use stormglass_core::time::Time;
 use stormglass_plan::engine::InjectedFault;
 use stormglass_plan::internal::points::{Point, Reached};
-use stormglass_plan::kind::OpenKind;
-use stormglass_plan::plan::OpenPlan;
+use stormglass_plan::kind::Kind;
+use stormglass_plan::plan::Plan;
 use stormglass_plan::trigger::{NodeEvent, Stage};
 use stormglass_subject::history::Outline;
 
@@ -30,11 +30,11 @@ pub(super) enum Fact {
     /// The same with at most one answer between the rename and the fault.
     RecentRename,
     /// A fault of this kind has found a target.
-    Fault(OpenKind),
+    Fault(Kind),
     /// The same after it had waited for a point.
-    FaultAtPoint(OpenKind),
+    FaultAtPoint(Kind),
     /// A fault of this kind has had an effect.
-    Effect(OpenKind),
+    Effect(Kind),
     /// A node has become leader after the first fault began.
     NewLeader,
     /// After the first fault began, an operation of this kind has succeeded. During a fault, no answer can be the correct one, so it then
@@ -47,7 +47,7 @@ pub(super) enum Fact {
 pub(super) type Facts = SortedSet<Fact>;
 
 /// The situation of a failure whose file has not recorded one. Each fault of a minimized plan was needed, so it must still happen.
-pub(super) fn planned(plan: &OpenPlan, has_cases: bool) -> Facts {
+pub(super) fn planned(plan: &Plan, has_cases: bool) -> Facts {
     let mut facts = Facts::from_iter([Fact::Decided]);
     facts.extend(has_cases.then_some(Fact::Judged));
     for fault in &plan.faults {
@@ -59,7 +59,7 @@ pub(super) fn planned(plan: &OpenPlan, has_cases: bool) -> Facts {
 }
 
 pub(super) fn facts(
-    plan: &OpenPlan,
+    plan: &Plan,
     injected: &[InjectedFault],
     outline: &Outline,
     last_election: Option<Time>,

@@ -6,7 +6,7 @@ use stormglass_core::time::{Duration, Time};
 use stormglass_plan::fault::Target;
 use stormglass_plan::internal::points::Point;
 
-use stormglass_plan::plan::{OpenPlannedFault, Timeline};
+use stormglass_plan::plan::{PlannedFault, Timeline};
 use stormglass_plan::trigger::{NodeEvent, Stage, Trigger};
 
 use super::form::{Form, Repeated, is_bounded};
@@ -109,7 +109,7 @@ fn storm(ground: &Ground, run: &Outcome, random: bool, shortest: Duration) -> Fo
 }
 
 /// The fault without the ids of operations and the numbers of nodes, as far as roles can replace them.
-fn generalized(ground: &Ground, run: &Outcome, fault: &OpenPlannedFault) -> OpenPlannedFault {
+fn generalized(ground: &Ground, run: &Outcome, fault: &PlannedFault) -> PlannedFault {
     let (plan, mut fault) = (ground.plan(), fault.clone());
     let find = |point| run.reached.iter().find(|it| it.point == point);
     let operation = fault

@@ -6,10 +6,10 @@ use stormglass_core::disk::CrashLoss;
 use stormglass_core::numbered::sort_by_key;
 use stormglass_core::random::{Ratio, Seed, mix};
 use stormglass_core::time::Duration;
-use stormglass_plan::fault::{Crash, OpenFault};
+use stormglass_plan::fault::{Crash, Fault};
 use stormglass_plan::hazard::Hazard;
-use stormglass_plan::kind::{Family, OpenKind};
-use stormglass_plan::plan::{Disks, Network, OpenPlan, OpenPlannedFault};
+use stormglass_plan::kind::{Family, Kind};
+use stormglass_plan::plan::{Disks, Network, Plan, PlannedFault};
 
 use super::{Trial, check_plan, support};
 
@@ -19,7 +19,7 @@ const DELAY: Duration = Duration::from_micros(130);
 /// Something that a plan assumes, and that a gentler plan does not.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Assumption {
-    DiskError(OpenKind),
+    DiskError(Kind),
     /// Without it, each crash kills only the process.
     PowerLoss,
     TornSectors,
@@ -65,16 +65,15 @@ impl Trial {
     }
 
     /// The kinds of the selected faults, each once.
-    pub(crate) fn kinds(&self, select: &dyn Fn(&OpenFault) -> bool) -> Vec<OpenKind> {
-        let has = |kind: &OpenKind| {
-            self.plan.faults.iter().any(|it| it.inject.kind() == *kind && select(&it.inject))
-        };
-        OpenKind::ALL.iter().copied().filter(has).collect()
+    pub(crate) fn kinds(&self, select: &dyn Fn(&Fault) -> bool) -> Vec<Kind> {
+        let has =
+            |kind: &Kind| self.plan.faults.iter().any(|it| it.inject.kind() == *kind && select(&it.inject));
+        Kind::ALL.iter().copied().filter(has).collect()
     }
 
     /// The plan without these assumptions.
-    pub(crate) fn without(&self, removed: &[Assumption]) -> OpenPlan {
-        self.soften(OpenPlan::clone(&self.plan), removed)
+    pub(crate) fn without(&self, removed: &[Assumption]) -> Plan {
+        self.soften(Plan::clone(&self.plan), removed)
     }
 
     /// Other plans without these assumptions, the nearest first. A failure that has only lost its schedule is likely to return in one of them.
@@ -82,7 +81,7 @@ impl Trial {
         &self,
         removed: &[Assumption],
         varied: u64,
-    ) -> impl Iterator<Item = OpenPlan> + use<> {
+    ) -> impl Iterator<Item = Plan> + use<> {
         let exact = self.without(removed);
         let killed = self.with_kills(removed).filter(|plan| *plan != exact);
         // Another file system changes the run from its start. Without power losses it makes no difference, so it can stay.
@@ -96,8 +95,8 @@ impl Trial {
     }
 
     /// The plan without faults, `buggify` points, and a network that loses, repeats or reorders messages.
-    pub(crate) fn without_faults(&self) -> OpenPlan {
-        let mut plan = OpenPlan::clone(&self.plan);
+    pub(crate) fn without_faults(&self) -> Plan {
+        let mut plan = Plan::clone(&self.plan);
         // A fault of the load consists of operations.
         for fault in
             std::mem::take(&mut plan.faults).iter().filter(|it| it.operations > 0 && plan.order.is_empty())
@@ -111,13 +110,13 @@ impl Trial {
     }
 
     /// The trial of such a plan; `None` if the system or the engine cannot run it.
-    pub(crate) fn gentler(&self, plan: Arc<OpenPlan>) -> Option<Trial> {
+    pub(crate) fn gentler(&self, plan: Arc<Plan>) -> Option<Trial> {
         let trial = Trial { modes: self.modes.clone(), ..self.with_plan(plan).ok()? };
         check_plan(&*trial.setup.subject, &*trial.system, &trial.plan).ok()?;
         support::check(&trial, true).ok().map(|()| trial)
     }
 
-    fn soften(&self, mut plan: OpenPlan, removed: &[Assumption]) -> OpenPlan {
+    fn soften(&self, mut plan: Plan, removed: &[Assumption]) -> Plan {
         plan.faults.retain(|fault| !removed.contains(&Assumption::DiskError(fault.inject.kind())));
         if removed.contains(&Assumption::PowerLoss) {
             plan.faults
@@ -143,10 +142,9 @@ impl Trial {
 
     /// Many systems restart after a disk error, and a failure may need only that. So here a kill takes the place of each drawn error.
     /// `None` if the storm has drawn no crash of its own, or has bounds that a further one could break.
-    fn with_kills(&self, removed: &[Assumption]) -> Option<OpenPlan> {
-        let mut plan = OpenPlan::clone(&self.plan);
-        let is_crash =
-            |it: &OpenPlannedFault| it.timed().is_none() && !losses(&mut it.inject.clone()).is_empty();
+    fn with_kills(&self, removed: &[Assumption]) -> Option<Plan> {
+        let mut plan = Plan::clone(&self.plan);
+        let is_crash = |it: &PlannedFault| it.timed().is_none() && !losses(&mut it.inject.clone()).is_empty();
         if plan.availability.is_some() || !plan.faults.iter().any(is_crash) {
             return None;
         }
@@ -161,7 +159,7 @@ impl Trial {
 }
 
 /// An even number gives other random choices. An odd one delays the faults a little, and lets power losses keep other sectors.
-fn vary(plan: &OpenPlan, number: u64) -> OpenPlan {
+fn vary(plan: &Plan, number: u64) -> Plan {
     let mut plan = plan.clone();
     let draw = mix(plan.seed.0, number);
     if number.is_multiple_of(2) {
@@ -193,24 +191,24 @@ fn sector() -> u32 {
     Disks::default().atomic_write
 }
 
-pub(crate) fn is_disk_error(kind: OpenKind) -> bool {
-    let is_only_slow = matches!(kind, OpenKind::SlowDisk | OpenKind::StallDisk | OpenKind::ReorderSyncs);
+pub(crate) fn is_disk_error(kind: Kind) -> bool {
+    let is_only_slow = matches!(kind, Kind::SlowDisk | Kind::StallDisk | Kind::ReorderSyncs);
     kind.destroys() || kind.family() == Family::Disk && !is_only_slow
 }
 
-pub(crate) fn loses_power(fault: &OpenFault) -> bool {
+pub(crate) fn loses_power(fault: &Fault) -> bool {
     losses(&mut fault.clone()).iter().any(|loss| loss.is_power_loss())
 }
 
 /// What the crashes of a fault do to unsynced writes.
-fn losses(fault: &mut OpenFault) -> Vec<&mut CrashLoss> {
+fn losses(fault: &mut Fault) -> Vec<&mut CrashLoss> {
     match fault {
-        OpenFault::Crash(it) => vec![&mut it.unsynced],
-        OpenFault::CrashAtPoint(it) => vec![&mut it.unsynced],
-        OpenFault::CrashInRecovery(it) => it.first_unsynced.iter_mut().chain([&mut it.unsynced]).collect(),
-        OpenFault::RollingRestart(it) => vec![&mut it.unsynced],
-        OpenFault::RegionOutage(it) => vec![&mut it.unsynced],
-        OpenFault::ZoneOutage(it) => vec![&mut it.unsynced],
+        Fault::Crash(it) => vec![&mut it.unsynced],
+        Fault::CrashAtPoint(it) => vec![&mut it.unsynced],
+        Fault::CrashInRecovery(it) => it.first_unsynced.iter_mut().chain([&mut it.unsynced]).collect(),
+        Fault::RollingRestart(it) => vec![&mut it.unsynced],
+        Fault::RegionOutage(it) => vec![&mut it.unsynced],
+        Fault::ZoneOutage(it) => vec![&mut it.unsynced],
         _ => Vec::new(),
     }
 }

@@ -4,7 +4,7 @@ use std::sync::Arc;
 
 use stormglass_plan::hazard::Hazard;
 use stormglass_plan::problem::Problem;
-use stormglass_plan::scenario::{Expect, KnownFailure, OpenScenario};
+use stormglass_plan::scenario::{Expect, KnownFailure, Scenario};
 use stormglass_subject::CheckInfo;
 
 use crate::names::PANIC;
@@ -25,7 +25,7 @@ pub(crate) struct Known {
 }
 
 pub(super) fn read(
-    scenario: &OpenScenario,
+    scenario: &Scenario,
     checks: &[CheckInfo],
     warnings: &mut Vec<String>,
 ) -> Result<Arc<[Known]>, Problem> {

@@ -8,7 +8,7 @@ use stormglass_core::random::Seed;
 use stormglass_core::reach::Subject;
 use stormglass_plan::configure::Configuration;
 use stormglass_plan::problem::Problem;
-use stormglass_plan::scenario::OpenScenario;
+use stormglass_plan::scenario::Scenario;
 use stormglass_subject::AnySystem;
 
 use super::Prepared;
@@ -17,9 +17,9 @@ use super::Prepared;
 const SEEDS: u64 = 200;
 
 /// Checks the settings of each mode.
-pub(super) fn check(system: &dyn AnySystem, scenario: &OpenScenario, facts: Facts) -> Result<(), Problem> {
+pub(super) fn check(system: &dyn AnySystem, scenario: &Scenario, facts: Facts) -> Result<(), Problem> {
     let configure =
-        |scenario: OpenScenario| system.configure(Configuration { bug: None, ..scenario.configuration() });
+        |scenario: Scenario| system.configure(Configuration { bug: None, ..scenario.configuration() });
     for (group, modes) in &scenario.modes {
         for (name, mode) in modes {
             let name = format!("{group}.{name}");
@@ -40,7 +40,7 @@ pub(super) fn check(system: &dyn AnySystem, scenario: &OpenScenario, facts: Fact
 /// Checks the faults and changes of each mode as those of a scenario, in a seed that draws it.
 pub(super) fn check_steps(
     subject: &Arc<dyn AnySystem>,
-    scenario: &OpenScenario,
+    scenario: &Scenario,
     facts: Facts,
 ) -> Result<(), Problem> {
     for (group, modes) in &scenario.modes {
@@ -72,7 +72,7 @@ pub(crate) struct DrawnModes {
 
 impl DrawnModes {
     /// Applies the modes of this seed to the scenario.
-    pub(super) fn draw(scenario: &mut OpenScenario, seed: Seed, facts: Facts) -> DrawnModes {
+    pub(super) fn draw(scenario: &mut Scenario, seed: Seed, facts: Facts) -> DrawnModes {
         let all = scenario
             .modes
             .iter()

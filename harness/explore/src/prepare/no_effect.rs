@@ -1,7 +1,7 @@
 //! Warnings about names that are valid, but do not do what their author means.
 
 use stormglass_core::system::Role;
-use stormglass_plan::fault::{Fault, Hold, OpenFault, Release};
+use stormglass_plan::fault::{Fault, Hold, Release};
 use stormglass_subject::CheckInfo;
 
 use crate::names::{ABORT, HANG, PANIC};
@@ -22,7 +22,7 @@ pub(crate) fn missing_leader<'f>(
     mut faults: impl Iterator<Item = &'f Fault>,
 ) -> Option<String> {
     let waits =
-        faults.any(|fault| matches!(fault.unlimited(), OpenFault::Hold(Hold { until: Release::Leader, .. })));
+        faults.any(|fault| matches!(fault.unlimited(), Fault::Hold(Hold { until: Release::Leader, .. })));
     let warning = "`until = \"leader\"` has no effect, because the system has no leader";
     (waits && !roles.is_empty() && !roles.contains(&Role::LEADER)).then(|| warning.to_owned())
 }

@@ -6,8 +6,8 @@ use std::sync::{Arc, Mutex, PoisonError};
 use stormglass_core::random::Seed;
 use stormglass_plan::diagnosis::BeyondPromise;
 use stormglass_plan::hazard::Hazard;
-use stormglass_plan::plan::OpenPlan;
-use stormglass_plan::scenario::OpenScenario;
+use stormglass_plan::plan::Plan;
+use stormglass_plan::scenario::Scenario;
 
 use crate::report::Report;
 
@@ -15,7 +15,7 @@ use crate::report::Report;
 const REMEMBERED: usize = 256;
 
 /// The promised hazards, with those that they include. Empty if every failure counts.
-pub(super) fn read(scenario: &OpenScenario, warnings: &mut Vec<String>) -> Arc<[Hazard]> {
+pub(super) fn read(scenario: &Scenario, warnings: &mut Vec<String>) -> Arc<[Hazard]> {
     let mut promises = scenario.promises.clone();
     if !promises.is_empty() && !scenario.expect.is_ok() {
         warnings.push(
@@ -34,9 +34,9 @@ pub(crate) enum Counted {
     /// The run that the seed has drawn.
     Drawn,
     /// A gentler run, which fails too.
-    Gentler(Arc<OpenPlan>),
+    Gentler(Arc<Plan>),
     /// The gentler run passes. `failure` is that of the `drawn` one, with its kind.
-    Beyond { gentler: Arc<OpenPlan>, drawn: Arc<Report>, failure: Box<(String, BeyondPromise)> },
+    Beyond { gentler: Arc<Plan>, drawn: Arc<Report>, failure: Box<(String, BeyondPromise)> },
 }
 
 /// Saves the search when a seed runs again: for its audit, its timeline, or its page.

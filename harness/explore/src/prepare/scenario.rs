@@ -8,7 +8,7 @@ use stormglass_plan::configure::{Configuration, known_roles};
 use stormglass_plan::internal::script;
 use stormglass_plan::nemesis::{Profile, Shape};
 use stormglass_plan::problem::Problem;
-use stormglass_plan::scenario::{OpenScenario, Scenario};
+use stormglass_plan::scenario::Scenario;
 use stormglass_subject::{AnySystem, CheckInfo};
 
 use super::checks::{expand_exceptions, known_checks};
@@ -143,7 +143,7 @@ impl Prepared {
 }
 
 /// Returns an error if the scenario bounds the loss of writes, and the system cannot measure it.
-fn reject_unmeasured(subject: &dyn AnySystem, scenario: &OpenScenario) -> Result<(), Problem> {
+fn reject_unmeasured(subject: &dyn AnySystem, scenario: &Scenario) -> Result<(), Problem> {
     let Some(bounds) = scenario.availability.as_ref().filter(|_| !subject.finds_losses()) else {
         return Ok(());
     };
@@ -156,7 +156,7 @@ fn reject_unmeasured(subject: &dyn AnySystem, scenario: &OpenScenario) -> Result
 
 /// For a system without the kernel: removes the kinds of faults that its engine lacks from the nemesis. Otherwise half of the seeds would be
 /// rejected. Faults that the scenario names stay, and are rejected with an error.
-fn leave_out_unsupported(scenario: &mut OpenScenario, setup: &Setup) {
+fn leave_out_unsupported(scenario: &mut Scenario, setup: &Setup) {
     if let (Some(engine), Some(nemesis)) = (&setup.engine, &mut scenario.nemesis)
         && !setup.subject.engines().kernel
         && nemesis.faults.is_none()
@@ -168,7 +168,7 @@ fn leave_out_unsupported(scenario: &mut OpenScenario, setup: &Setup) {
 }
 
 /// Returns an error if a written fault destroys data, although the budget of the system allows that for no node.
-fn reject_spared(scenario: &OpenScenario, may_lose_a_copy: impl Fn() -> bool) -> Result<(), Problem> {
+fn reject_spared(scenario: &Scenario, may_lose_a_copy: impl Fn() -> bool) -> Result<(), Problem> {
     let destroying = scenario.faults.iter().enumerate().find(|(_, fault)| fault.inject.kind().destroys());
     match destroying.filter(|_| scenario.budget.is_declared() && !may_lose_a_copy()) {
         None => Ok(()),

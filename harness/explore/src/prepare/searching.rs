@@ -4,7 +4,7 @@ use stormglass_core::facts::Facts;
 use stormglass_core::random::Seed;
 use stormglass_core::time::Duration;
 use stormglass_plan::problem::Problem;
-use stormglass_plan::scenario::OpenScenario;
+use stormglass_plan::scenario::Scenario;
 
 /// The default number of tries for each seed. They then cost about as much as its storm.
 const TRIES: [u16; 2] = [2, 8];
@@ -44,7 +44,7 @@ pub(crate) struct Search {
 impl Search {
     /// # Errors
     /// If the scenario asks for tries, and can have none.
-    pub(crate) fn of(scenario: &OpenScenario, facts: Facts, is_in_kernel: bool) -> Result<Search, Problem> {
+    pub(crate) fn of(scenario: &Scenario, facts: Facts, is_in_kernel: bool) -> Result<Search, Problem> {
         let written = scenario.nemesis.as_ref().and_then(|nemesis| nemesis.tries);
         let obstacle = match () {
             () if !is_in_kernel => Some(NEEDS_KERNEL),

@@ -1,10 +1,10 @@
 //! What an engine or a system cannot do is rejected if it was written, and left out if it was only drawn.
 
 use stormglass_plan::configure::known_roles;
-use stormglass_plan::fault::OpenFault;
+use stormglass_plan::fault::Fault;
 use stormglass_plan::internal::points::needs_steps;
-use stormglass_plan::kind::OpenKind;
-use stormglass_plan::plan::{OpenPlan, OpenPlannedFault};
+use stormglass_plan::kind::Kind;
+use stormglass_plan::plan::{Plan, PlannedFault};
 use stormglass_plan::problem::Problem;
 
 use stormglass_plan::trigger::{NodeEvent, Trigger};
@@ -15,7 +15,7 @@ use super::{Setup, Trial};
 /// Removes from a drawn plan the `buggify` points that its system does not list, the triggers of a system that the kernel cannot run, and the
 /// restarts that only the kernel executes, unless the scenario `has_changes` of its own.
 pub(super) fn leave_out_absent(
-    plan: &mut OpenPlan,
+    plan: &mut Plan,
     has_changes: bool,
     system: &dyn ConfiguredSystem,
     setup: &Setup,
@@ -53,7 +53,7 @@ pub(crate) fn check(Trial { setup, plan, .. }: &Trial, is_saved: bool) -> Result
     if plan.boot.is_some() {
         setup.needs_kernel("begun with the boot of another seed")?;
     }
-    for (index, fault @ OpenPlannedFault { after, inject, .. }) in plan.faults.iter().enumerate() {
+    for (index, fault @ PlannedFault { after, inject, .. }) in plan.faults.iter().enumerate() {
         // Other engines show the steps of state machines to the world, but not what applications send.
         let is_unseen = |trigger: &Trigger| needs_steps(trigger) || !setup.subject.engines().kernel;
         if after.as_ref().is_some_and(is_unseen) {
@@ -81,7 +81,7 @@ pub(crate) fn check(Trial { setup, plan, .. }: &Trial, is_saved: bool) -> Result
 pub(crate) fn check_plan(
     subject: &dyn AnySystem,
     system: &dyn ConfiguredSystem,
-    plan: &OpenPlan,
+    plan: &Plan,
 ) -> Result<(), Problem> {
     if plan.script.is_some()
         && subject.checks().iter().all(|it| it.name != stormglass_plan::internal::script::CHECK)
@@ -102,7 +102,7 @@ pub(super) fn check_faults(
     subject: &dyn AnySystem,
     system: &dyn ConfiguredSystem,
     list: &str,
-    faults: &mut dyn Iterator<Item = &OpenFault>,
+    faults: &mut dyn Iterator<Item = &Fault>,
 ) -> Result<(), Problem> {
     let unfit =
         faults.enumerate().find_map(|(index, fault)| Some((index, fault, fault.unfit(system.facts())?)));
@@ -132,7 +132,7 @@ pub(super) fn check_triggers(
 pub(super) fn check_kinds(
     subject: &dyn AnySystem,
     system: &dyn ConfiguredSystem,
-    kinds: &[OpenKind],
+    kinds: &[Kind],
 ) -> Result<(), Problem> {
     let unfit =
         kinds.iter().enumerate().find_map(|(index, &kind)| Some((index, kind, kind.unfit(system.facts())?)));
@@ -141,6 +141,6 @@ pub(super) fn check_kinds(
     })
 }
 
-fn unfit_for(subject: &dyn AnySystem, path: String, kind: OpenKind, why: &str) -> Problem {
+fn unfit_for(subject: &dyn AnySystem, path: String, kind: Kind, why: &str) -> Problem {
     Problem::new(path, format!("this `{kind}` cannot be injected into {}: {why}", subject.name()))
 }

@@ -5,7 +5,7 @@ use std::sync::{Arc, Mutex, OnceLock, PoisonError};
 use stormglass_core::random::Seed;
 use stormglass_core::sorted::SortedMap;
 use stormglass_core::time::Time;
-use stormglass_plan::plan::OpenPlan;
+use stormglass_plan::plan::Plan;
 
 use super::Trial;
 use super::search::Address;
@@ -25,21 +25,21 @@ pub trait Survey: Send + Sync {
 /// Runs plans of one scenario.
 pub trait Lab {
     /// A plan without faults, on a network that loses nothing.
-    fn calm_plan(&self) -> Option<OpenPlan>;
+    fn calm_plan(&self) -> Option<Plan>;
 
     /// Runs a plan with the same settings. Others are likely to be the same until `shared`. `look` gets the run at its end.
-    fn run(&self, plan: &OpenPlan, shared: Time, look: Look) -> Report;
+    fn run(&self, plan: &Plan, shared: Time, look: Look) -> Report;
 }
 
 /// An experiment with the plan that counts for it.
 pub struct Conducted {
-    pub plan: OpenPlan,
+    pub plan: Plan,
     pub report: Report,
     pub experiment: Experiment,
 }
 
 /// `None` if there is no such experiment.
-type Place = Arc<OnceLock<Option<Arc<OpenPlan>>>>;
+type Place = Arc<OnceLock<Option<Arc<Plan>>>>;
 
 /// A survey with the plans that it has chosen.
 pub(crate) struct Surveyed {

@@ -11,7 +11,7 @@ use stormglass_logging::Directives;
 use stormglass_plan::engine::Engine as _;
 use stormglass_plan::hazard::Hazard;
 use stormglass_plan::internal::script;
-use stormglass_plan::plan::{OpenPlan, Plan};
+use stormglass_plan::plan::Plan;
 use stormglass_plan::problem::Problem;
 use stormglass_subject::{AnySystem, ConfiguredSystem, EngineInfo};
 use stormglass_threads::Resident;
@@ -28,7 +28,7 @@ use crate::host_names::HostNames;
 pub(crate) struct Trial {
     pub(crate) setup: Setup,
     pub(crate) system: Arc<dyn ConfiguredSystem>,
-    pub(crate) plan: Arc<OpenPlan>,
+    pub(crate) plan: Arc<Plan>,
 
     pub(crate) modes: DrawnModes,
     /// What runs near its failure show, if they have run already.
@@ -80,7 +80,7 @@ impl Trial {
     }
 
     /// The same trial with another plan. The system is configured again only if the settings differ.
-    pub(crate) fn with_plan(&self, plan: Arc<OpenPlan>) -> Result<Trial, Problem> {
+    pub(crate) fn with_plan(&self, plan: Arc<Plan>) -> Result<Trial, Problem> {
         let system = match plan.configuration() == self.plan.configuration() {
             true => self.system.clone(),
             false => self.setup.subject.configure(plan.configuration())?,
@@ -96,12 +96,12 @@ impl Trial {
     }
 
     /// The same trial with a plan that has the same settings, but other faults, operations or phases.
-    pub(crate) fn with_times(&self, plan: Arc<OpenPlan>) -> Trial {
+    pub(crate) fn with_times(&self, plan: Arc<Plan>) -> Trial {
         Trial { plan, ..self.clone() }
     }
 
     /// The trial with the faults and the phases of a [scripted plan](stormglass_subject::Simulation::scripted_plan). It describes that run, and must not run itself.
-    pub(crate) fn as_run(&self, scripted: Option<&OpenPlan>) -> Cow<'_, Trial> {
+    pub(crate) fn as_run(&self, scripted: Option<&Plan>) -> Cow<'_, Trial> {
         let Some(scripted) = scripted else { return Cow::Borrowed(self) };
         let mut plan = scripted.clone();
         (plan.cluster, plan.checks) = (self.plan.cluster.clone(), self.plan.checks.clone());
@@ -110,7 +110,7 @@ impl Trial {
 
     /// The same trial without the planted bug; `None` if it has none.
     pub(crate) fn correct_version(&self) -> Result<Option<Trial>, Problem> {
-        let mut plan = OpenPlan::clone(&self.plan);
+        let mut plan = Plan::clone(&self.plan);
         plan.bug.take().map(|_| self.with_plan(Arc::new(plan))).transpose()
     }
 
@@ -130,7 +130,7 @@ impl Trial {
 
     /// The plan, formatted for reading. Its modes are listed before the cluster.
     pub(crate) fn page(&self) -> String {
-        let mut plan = OpenPlan::clone(&self.plan);
+        let mut plan = Plan::clone(&self.plan);
         plan.params = self.setup.subject.shown_settings(&plan.params);
         self.modes.add_to_page(plan.page().to_string())
     }

@@ -5,7 +5,7 @@ use std::sync::{Arc, Mutex, PoisonError};
 
 use stormglass_core::time::Time;
 use stormglass_plan::internal::classes::Class;
-use stormglass_plan::plan::OpenPlan;
+use stormglass_plan::plan::Plan;
 use stormglass_subject::Simulation;
 use stormglass_subject::history::Outline;
 
@@ -34,7 +34,7 @@ impl Watch {
         std::mem::take(&mut self.classes.lock().unwrap_or_else(PoisonError::into_inner))
     }
 
-    pub(crate) fn note_operations(&self, plan: &OpenPlan, outline: &Outline) {
+    pub(crate) fn note_operations(&self, plan: &Plan, outline: &Outline) {
         let (settle, operations) = (plan.timeline.settle, outline.operations());
         let late = &operations[operations.partition_point(|it| it.invoked.at < settle)..];
         let due = plan.operations.iter().rev().take_while(|it| it.at >= settle).count();

@@ -2,8 +2,8 @@
 
 use stormglass_core::facts::Facts;
 use stormglass_core::time::Duration;
-use stormglass_plan::fault::OpenFault;
-use stormglass_plan::scenario::OpenScenario;
+use stormglass_plan::fault::Fault;
+use stormglass_plan::scenario::Scenario;
 use stormglass_plan::workload::{Kv, Workload};
 
 /// A saved plan has the default.
@@ -20,7 +20,7 @@ pub(crate) struct Written {
 }
 
 impl Written {
-    pub(crate) fn of(scenario: &OpenScenario, facts: Facts) -> Written {
+    pub(crate) fn of(scenario: &Scenario, facts: Facts) -> Written {
         let endless = (0..).zip(&scenario.faults).filter(|(_, fault)| fault.lasts.is_none());
         let weaknesses = [one_sided_mix(scenario, facts), short_outage(scenario)].into_iter().flatten();
         let modes = scenario.modes.values().flat_map(|modes| modes.values());
@@ -40,7 +40,7 @@ impl Written {
 }
 
 /// Systems in Rust have monitors, which see lost writes without a read.
-fn one_sided_mix(scenario: &OpenScenario, facts: Facts) -> Option<String> {
+fn one_sided_mix(scenario: &Scenario, facts: Facts) -> Option<String> {
     let Some(Workload::Kv(Kv { mix, .. })) = &scenario.workload else { return None };
     let bounds_losses =
         scenario.availability.as_ref().is_some_and(|it| it.rpo.is_some() || it.lost_writes.is_some());
@@ -56,13 +56,13 @@ fn one_sided_mix(scenario: &OpenScenario, facts: Facts) -> Option<String> {
 }
 
 /// A system that promises a recovery time calls that setting `rto`.
-fn short_outage(scenario: &OpenScenario) -> Option<String> {
+fn short_outage(scenario: &Scenario) -> Option<String> {
     let promised = || scenario.params.get("rto")?.as_str()?.parse::<Duration>().ok();
     let rto = scenario.availability.as_ref().and_then(|bounds| bounds.rto).or_else(promised)?;
     let [only] = &scenario.faults[..] else { return None };
     let is_alone = scenario.nemesis.is_none() && scenario.outages.is_none() && only.repeat.is_none();
     let lasts = only
         .lasts
-        .filter(|&lasts| is_alone && lasts < rto && matches!(only.inject, OpenFault::RegionOutage(_)))?;
+        .filter(|&lasts| is_alone && lasts < rto && matches!(only.inject, Fault::RegionOutage(_)))?;
     Some(format!("the region returns after {lasts}, so the `rto` of {rto} can be kept without a failover"))
 }

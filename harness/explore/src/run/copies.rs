@@ -9,7 +9,7 @@ use std::sync::Arc;
 use stormglass_core::time::{Duration, Time};
 use stormglass_plan::boot;
 use stormglass_plan::engine::Tracing;
-use stormglass_plan::plan::OpenPlan;
+use stormglass_plan::plan::Plan;
 use stormglass_subject::Simulation;
 
 use super::fresh_thread;
@@ -26,7 +26,7 @@ const INSTANT: Duration = Duration::from_nanos(1);
 #[derive(Default)]
 pub(crate) struct Copies {
     /// Each with the plan that it follows. The one that was used last is last.
-    kept: Vec<(Arc<OpenPlan>, Box<dyn Simulation>)>,
+    kept: Vec<(Arc<Plan>, Box<dyn Simulation>)>,
     capacity: usize,
 }
 
@@ -71,7 +71,7 @@ impl Copies {
     }
 
     /// Ends the copies whose plan and time `is_useless` accepts.
-    pub(crate) fn forget(&mut self, is_useless: impl Fn(&OpenPlan, Time) -> bool) {
+    pub(crate) fn forget(&mut self, is_useless: impl Fn(&Plan, Time) -> bool) {
         self.kept.retain(|(plan, copy)| !is_useless(plan, copy.now()));
     }
 
@@ -113,7 +113,7 @@ impl Copies {
     /// All other copies can be made again from the boots, so these can take half of the room.
     fn make_room(&mut self) {
         if self.kept.len() >= self.capacity {
-            let is_boot = |(plan, copy): &(Arc<OpenPlan>, Box<dyn Simulation>)| {
+            let is_boot = |(plan, copy): &(Arc<Plan>, Box<dyn Simulation>)| {
                 plan.boot.as_ref().is_some_and(|boot| copy.now() < boot.until)
             };
             let has_many_boots = self.kept.iter().filter(|it| is_boot(it)).count() > self.capacity / 2;
@@ -123,7 +123,7 @@ impl Copies {
 }
 
 /// The plan with the checks of a copy, if these include its own. Verdicts of the others are dropped later, so minimizing can continue the sweep's copies.
-fn with_checks_of<'p>(copied: &OpenPlan, plan: &'p OpenPlan) -> Cow<'p, OpenPlan> {
+fn with_checks_of<'p>(copied: &Plan, plan: &'p Plan) -> Cow<'p, Plan> {
     let is_narrower = plan.checks != copied.checks
         && plan.checks.as_ref().is_some_and(|own| own.iter().all(|it| copied.counts(it)));
     let mut plan = Cow::Borrowed(plan);
@@ -134,7 +134,7 @@ fn with_checks_of<'p>(copied: &OpenPlan, plan: &'p OpenPlan) -> Cow<'p, OpenPlan
 }
 
 /// When the first operation or fault of a plan is due. Until then, its run is that of many other plans.
-pub(crate) fn first_planned(plan: &OpenPlan) -> Time {
+pub(crate) fn first_planned(plan: &Plan) -> Time {
     let firsts = [plan.operations.first().map(|it| it.at), plan.faults.first().map(|it| it.at)];
     firsts
         .into_iter()
@@ -145,7 +145,7 @@ pub(crate) fn first_planned(plan: &OpenPlan) -> Time {
 }
 
 /// From when a run is varied to explain its failure. Test commands begin during the boot, but varying that would take a boot each time.
-pub(crate) fn varied_from(plan: &OpenPlan) -> Time {
+pub(crate) fn varied_from(plan: &Plan) -> Time {
     let first = first_planned(plan);
     let booted = plan.boot.as_ref().map(|boot| boot.until).filter(|&booted| first < booted);
     booted.filter(|&booted| plan.faults.iter().all(|it| it.at > booted)).map_or(first, |it| it + INSTANT)

@@ -9,10 +9,10 @@ use stormglass_core::numbered::sort_by;
 use stormglass_core::random::Seed;
 use stormglass_core::time::{Duration, Time};
 use stormglass_plan::engine::Tracing;
-use stormglass_plan::plan::{OpenPlan, Timeline};
+use stormglass_plan::plan::{Plan, Timeline};
 use stormglass_plan::probe::Probe;
 use stormglass_plan::problem::Problem;
-use stormglass_plan::scenario::{OpenScenario, Phases};
+use stormglass_plan::scenario::{Phases, Scenario};
 use stormglass_subject::FinishedRun;
 
 use super::panics::catch_panic;
@@ -58,14 +58,14 @@ impl Prepared {
         self.supported(self.trial(seed)?)
     }
 
-    fn has_open_warm_up(&self, scenario: &OpenScenario) -> bool {
+    fn has_open_warm_up(&self, scenario: &Scenario) -> bool {
         scenario.phases.warm_up == Phases::default().warm_up
             && scenario.workload.is_some()
             && self.setup.search.is_possible()
     }
 
     /// If a run fails, nothing is measured. The seeds then report why.
-    fn measure(&self, scenario: &OpenScenario) -> PlanSource {
+    fn measure(&self, scenario: &Scenario) -> PlanSource {
         let run_for = |span| {
             let first = self.draw(&self.source, Seed(0)).ok()?;
             let calm = first.with_times(Arc::new(calm(&first.plan, span)));
@@ -93,7 +93,7 @@ impl Prepared {
     }
 }
 
-fn calm(plan: &OpenPlan, span: Duration) -> OpenPlan {
+fn calm(plan: &Plan, span: Duration) -> Plan {
     let (mut plan, Timeline { warm_up, chaos, .. }) = (plan.clone(), plan.timeline);
     let end = warm_up + span;
     plan.timeline = Timeline { warm_up, chaos: end, heal: end, settle: end, end };
@@ -103,7 +103,7 @@ fn calm(plan: &OpenPlan, span: Duration) -> OpenPlan {
 }
 
 /// A long storm lasts eight times its timer, and each virtual second of real programs is costly. So a longer timer must be named.
-fn with_timers(scenario: &OpenScenario, waits: Vec<Duration>) -> PlanSource {
+fn with_timers(scenario: &Scenario, waits: Vec<Duration>) -> PlanSource {
     let (mut scenario, chaos) = (scenario.clone(), scenario.phases.chaos);
     if let Some(timers) = scenario.nemesis.as_mut().and_then(|nemesis| nemesis.timers.as_mut()) {
         timers.extend(waits.into_iter().chain([chaos / 12, chaos / 4]));

@@ -5,16 +5,16 @@ use std::collections::BTreeMap;
 use schemars::JsonSchema;
 use serde::Deserialize;
 use stormglass_availability::Bounds;
-use stormglass_plan::alerts::OpenAlerts;
+use stormglass_plan::alerts::Alerts;
 use stormglass_plan::change::{Change, Changes, Version};
 use stormglass_plan::hazard::Hazard;
-use stormglass_plan::modes::OpenMode;
-use stormglass_plan::nemesis::OpenNemesis;
+use stormglass_plan::modes::Mode;
+use stormglass_plan::nemesis::Nemesis;
 use stormglass_plan::outages::Outages;
 use stormglass_plan::plan::{Limits, Network};
 use stormglass_plan::problem::{Part, Problem};
 use stormglass_plan::scenario::{
-    Budget, DiskSettings, Expect, KnownFailure, Members, OpenScenario, OpenTimedFault, Phases, Scenario,
+    Budget, DiskSettings, Expect, KnownFailure, Members, Phases, Scenario, TimedFault,
 };
 use stormglass_plan::topology::Topology;
 use stormglass_plan::workload::{Bank, Kv, Lock, Requests, Workload};
@@ -86,15 +86,15 @@ pub(crate) struct Document {
     /// Faults at fixed times.
     #[serde(default)]
     #[schemars(skip_serializing_if = "Vec::is_empty")]
-    fault: Vec<OpenTimedFault>,
+    fault: Vec<TimedFault>,
     /// Draws more faults for each seed. Default: none.
-    nemesis: Option<OpenNemesis>,
+    nemesis: Option<Nemesis>,
     /// Random outages of regions. Default: none.
     outages: Option<Outages>,
     /// What the alerting rules of Prometheus must do in the runs. Default: nothing.
-    alerts: Option<OpenAlerts>,
+    alerts: Option<Alerts>,
     /// Groups of modes, by name: features of the system that only some seeds turn on. Each seed draws one mode of each group.
-    modes: Option<BTreeMap<String, BTreeMap<String, OpenMode>>>,
+    modes: Option<BTreeMap<String, BTreeMap<String, Mode>>>,
     /// Bugs of the system that are known. Runs that show one are counted apart, and do not fail the sweep.
     known: Option<Vec<KnownFailure>>,
     /// What the system promises to survive: `["power-loss", "disk-errors"]`. A failure that needs more is shown apart, and does not fail the
@@ -162,7 +162,7 @@ fn default_seeds() -> u64 {
 
 impl Document {
     /// The scenario that the file describes. The tables of programs become settings of their system.
-    pub(crate) fn into_scenario(self) -> Result<OpenScenario, Problem> {
+    pub(crate) fn into_scenario(self) -> Result<Scenario, Problem> {
         let Document {
             name,
             about,

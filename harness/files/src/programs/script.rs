@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use serde::Deserialize;
 use stormglass_core::time::Duration;
 use stormglass_plan::internal::script;
-use stormglass_plan::scenario::OpenScenario;
+use stormglass_plan::scenario::Scenario;
 
 use super::{File, Limits, TextOr, cores};
 
@@ -43,7 +43,7 @@ pub struct Script {
 
 impl Script {
     /// Moves the keys that belong to plans out of the settings, so that runs which differ only in them can share their boot. Storms need a nemesis.
-    pub(super) fn add_to(&self, scenario: &mut OpenScenario) {
+    pub(super) fn add_to(&self, scenario: &mut Scenario) {
         let planned = scenario.script.get_or_insert_with(script::Script::default);
         planned.limit = self.time_limit.unwrap_or(planned.limit);
         planned.test = self.test.clone().or(planned.test.take());

@@ -6,7 +6,7 @@ use stormglass_core::sorted::SortedMap;
 use stormglass_core::time::Time;
 use stormglass_plan::count::Count;
 use stormglass_plan::problem::{Part, Problem};
-use stormglass_plan::scenario::{Ids, OpenScenario};
+use stormglass_plan::scenario::{Ids, Scenario};
 use stormglass_plan::workload::Workload;
 
 use super::{Nodes, Program, Protocol, Settings, workload_name};
@@ -27,7 +27,7 @@ pub(crate) fn add_tables(params: &mut toml::Table, tables: toml::Table) -> Resul
 }
 
 /// Checks the settings of a scenario, and gives it the nodes of all groups unless it `counts_nodes` itself.
-pub(crate) fn complete(scenario: &mut OpenScenario, counts_nodes: bool) -> Result<(), Problem> {
+pub(crate) fn complete(scenario: &mut Scenario, counts_nodes: bool) -> Result<(), Problem> {
     let settings = Settings::read(&scenario.params)?;
     if let Some(key) = ["inputs", "workload", "accounts", "set-up", "test"]
         .into_iter()
@@ -66,7 +66,7 @@ pub(crate) fn complete(scenario: &mut OpenScenario, counts_nodes: bool) -> Resul
 }
 
 /// A Compose file brings its `[stack]` along, but a script or a client takes the place of its users.
-fn yield_stack(scenario: &mut OpenScenario, settings: &Settings) -> Result<(), Problem> {
+fn yield_stack(scenario: &mut Scenario, settings: &Settings) -> Result<(), Problem> {
     let Some(stack) =
         settings.stack.as_ref().filter(|_| settings.script.is_some() || settings.client.is_some())
     else {
@@ -84,7 +84,7 @@ fn yield_stack(scenario: &mut OpenScenario, settings: &Settings) -> Result<(), P
 }
 
 /// Checks that every change begins before the run ends.
-fn check_times(scenario: &OpenScenario, settings: &Settings) -> Result<(), Problem> {
+fn check_times(scenario: &Scenario, settings: &Settings) -> Result<(), Problem> {
     let end = scenario.phases.timeline().end;
     match settings.change.iter().position(|change| Time::ZERO + change.at >= end) {
         Some(index) => {
@@ -110,7 +110,7 @@ fn check_names(groups: &BTreeMap<String, Program>, size: u32) -> Result<(), Prob
 }
 
 /// Checks that the client can execute every kind of operation.
-fn check_workload(scenario: &OpenScenario, settings: &Settings) -> Result<(), Problem> {
+fn check_workload(scenario: &Scenario, settings: &Settings) -> Result<(), Problem> {
     let Some(workload) = &scenario.workload else { return Ok(()) };
     let name = workload_name(workload)?;
     if name == "commands" {

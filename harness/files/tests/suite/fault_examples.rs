@@ -2,7 +2,7 @@
 
 use serde::Deserialize;
 use stormglass_plan::fault::Fault;
-use stormglass_plan::kind::OpenKind;
+use stormglass_plan::kind::Kind;
 
 #[test]
 fn the_example_of_each_kind_is_valid() {
@@ -10,7 +10,7 @@ fn the_example_of_each_kind_is_valid() {
     struct File {
         inject: Fault,
     }
-    for &kind in OpenKind::ALL {
+    for &kind in Kind::ALL {
         let file: File = toml::from_str(&format!("inject = {}", kind.example())).unwrap();
         assert_eq!(file.inject.kind(), kind);
 

@@ -5,12 +5,12 @@ use stormglass_core::op::kv::KvOp;
 use stormglass_core::random::{Ratio, Seed};
 use stormglass_core::time::Duration;
 use stormglass_files::{Source, scenario_text, schema, to_toml};
-use stormglass_plan::alerts::{Alerts, OpenExpectedAlert, Resolution};
+use stormglass_plan::alerts::{Alerts, ExpectedAlert, Resolution};
 use stormglass_plan::change::{Change, Rollback, Version};
 use stormglass_plan::fault::{Fault, Only, Reject, Target};
-use stormglass_plan::kind::OpenKind;
-use stormglass_plan::modes::OpenMode;
-use stormglass_plan::nemesis::{OpenNemesis, Shape};
+use stormglass_plan::kind::Kind;
+use stormglass_plan::modes::Mode;
+use stormglass_plan::nemesis::{Nemesis, Shape};
 use stormglass_plan::scenario::{Scenario, TimedFault};
 use stormglass_plan::workload::Kv;
 use toml::{Table, Value};
@@ -138,7 +138,7 @@ fn every_key_can_be_written_in_rust() {
         .fault(TimedFault::at(secs(2)).inject(lossy))
         .fault(TimedFault::at(secs(3)).inject(Reject::new(Target::One)));
 
-    let mode = OpenMode { except: vec![OpenKind::Only, OpenKind::Crash], ..OpenMode::new([("lease", true)]) };
+    let mode = Mode { except: vec![Kind::Only, Kind::Crash], ..Mode::new([("lease", true)]) };
     scenario.modes.entry("reads".into()).or_default().insert("on".into(), mode);
     let (mut change, mut rollback, mut version) =
         (Change::restart(secs(2), "all", "next").every(secs(1)), Rollback::default(), Version::default());
@@ -146,8 +146,8 @@ fn every_key_can_be_written_in_rust() {
     (change.stages, change.rollback) = (Some(vec![1]), Some(rollback));
     scenario.changes.steps.push(change);
     scenario.changes.versions.insert("next".into(), version);
-    let nemesis = scenario.nemesis.insert(OpenNemesis::default());
-    nemesis.faults = Some(vec![OpenKind::Crash, OpenKind::Only, OpenKind::Loss]);
+    let nemesis = scenario.nemesis.insert(Nemesis::default());
+    nemesis.faults = Some(vec![Kind::Crash, Kind::Only, Kind::Loss]);
     (nemesis.shapes, nemesis.timers, nemesis.keep_rate) =
         (Some(vec![Shape::Dense]), Some(vec![secs(1)]), Some(false));
     scenario.alerts = Some(Alerts {
@@ -155,8 +155,8 @@ fn every_key_can_be_written_in_rust() {
         interval: None,
         resolve_within: secs(1),
         fires: vec![
-            OpenExpectedAlert::new("A", OpenKind::Only, secs(1)),
-            OpenExpectedAlert::new("B", OpenKind::Crash, secs(1)),
+            ExpectedAlert::new("A", Kind::Only, secs(1)),
+            ExpectedAlert::new("B", Kind::Crash, secs(1)),
         ],
         resolves: vec![Resolution::new("A", secs(2))],
         quiet: vec!["C".into()],

@@ -314,7 +314,6 @@ fn a_wrong_trigger_is_rejected() {
         (&trigger, "after = { anwser = { operation = 1 } }", "anwser"),
         (&trigger, "after = { answer = { operation = 1, mesage = 2 } }", "mesage"),
         ("message = 2", "message = 0", "messages are counted from 1"),
-        
     ] {
         let error = Source::new("plan.toml", text.replace(old, new)).plan::<KvOp>(&["raft"]).unwrap_err();
         assert!(error.to_string().contains(expected), "{error}");

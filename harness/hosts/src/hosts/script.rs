@@ -8,7 +8,7 @@ use std::time::Duration;
 use serde::Serialize;
 use serde::de::DeserializeOwned;
 use stormglass_core::system::Role;
-use stormglass_plan::fault::OpenFault;
+use stormglass_plan::fault::Fault;
 use stormglass_plan::internal::script::PATIENCE;
 use stormglass_plan::trigger::Trigger;
 use tokio::time::{sleep, timeout};
@@ -74,7 +74,7 @@ impl Script {
 
     /// Begins any [fault](stormglass_plan::fault), except a surge or a hot key. `Target::Role` can have the name of a host.
     #[track_caller]
-    pub fn inject(&self, fault: impl Into<OpenFault>) -> ActiveFault {
+    pub fn inject(&self, fault: impl Into<Fault>) -> ActiveFault {
         ActiveFault(step(&["inject", &to_toml(&fault.into())]))
     }
 

@@ -2,7 +2,7 @@
 
 use stormglass_core::clock::{LocalClock, STOPPED_PPM};
 use stormglass_core::time::{Duration, Skew, Time};
-use stormglass_plan::fault::{Clock, ClockDrift, ClockFreeze, ClockJump, ClockOffset, OpenFault};
+use stormglass_plan::fault::{Clock, ClockDrift, ClockFreeze, ClockJump, ClockOffset, Fault};
 
 #[derive(Clone, Debug)]
 pub(crate) struct HostClock {
@@ -30,14 +30,14 @@ impl HostClock {
     }
 
     /// Begins a fault. `index` is its index in the plan. Returns whether the pace has changed.
-    pub(crate) fn begin_fault(&mut self, index: usize, fault: &OpenFault, now: Time) -> bool {
+    pub(crate) fn begin_fault(&mut self, index: usize, fault: &Fault, now: Time) -> bool {
         match fault {
-            OpenFault::ClockJump(ClockJump { by, .. }) | OpenFault::ClockOffset(ClockOffset { by, .. }) => {
+            Fault::ClockJump(ClockJump { by, .. }) | Fault::ClockOffset(ClockOffset { by, .. }) => {
                 self.local.jump(*by);
                 return false;
             }
-            OpenFault::ClockDrift(ClockDrift { ppm, clock, .. }) => self.drifts.push((index, *ppm, *clock)),
-            OpenFault::ClockFreeze(ClockFreeze { clock, .. }) => {
+            Fault::ClockDrift(ClockDrift { ppm, clock, .. }) => self.drifts.push((index, *ppm, *clock)),
+            Fault::ClockFreeze(ClockFreeze { clock, .. }) => {
                 if matches!(clock, Clock::Both | Clock::Wall) {
                     // A clock that is already frozen continues to show the same time.
                     if self.frozen_by.is_empty() {
@@ -57,8 +57,8 @@ impl HostClock {
     }
 
     /// Ends a fault. Returns whether the pace has changed.
-    pub(crate) fn end_fault(&mut self, index: usize, fault: &OpenFault, now: Time) -> bool {
-        if let OpenFault::ClockOffset(ClockOffset { by, .. }) = fault {
+    pub(crate) fn end_fault(&mut self, index: usize, fault: &Fault, now: Time) -> bool {
+        if let Fault::ClockOffset(ClockOffset { by, .. }) = fault {
             self.local.jump(opposite(*by));
             return false;
         }

@@ -3,9 +3,9 @@
 use stormglass_core::disk::{Disk, DiskError, SyncFate, SyncId};
 use stormglass_core::random::{CausalId, Draws, Purpose, Ratio};
 use stormglass_core::time::Duration;
-use stormglass_plan::fault::{FailSync, FailSyncOnce, LyingSync, OpenFault, ReorderSyncs, SlowDisk};
+use stormglass_plan::fault::{FailSync, FailSyncOnce, Fault, LyingSync, ReorderSyncs, SlowDisk};
 use stormglass_plan::latency::Latency;
-use stormglass_plan::plan::OpenPlannedFault;
+use stormglass_plan::plan::PlannedFault;
 
 use crate::injected_faults::InjectedFaults;
 use crate::queue::FOLLOW_UP;
@@ -51,14 +51,14 @@ impl DiskFaults {
     }
 
     /// Begins a fault of syncs. `index` is its index in the plan.
-    pub(crate) fn begin(&mut self, index: usize, fault: &OpenPlannedFault) {
+    pub(crate) fn begin(&mut self, index: usize, fault: &PlannedFault) {
         let kind = match &fault.inject {
-            OpenFault::SlowDisk(SlowDisk { sync, .. }) => SyncFault::Slow(sync.clone()),
-            OpenFault::FailSync(FailSync { rate, .. }) => SyncFault::Fail(*rate),
-            OpenFault::FailSyncOnce(FailSyncOnce { times, .. }) => SyncFault::FailNext(*times),
-            OpenFault::ReorderSyncs(ReorderSyncs { within, .. }) => SyncFault::Reorder(*within),
-            OpenFault::StallDisk(_) => SyncFault::Stall,
-            OpenFault::LyingSync(LyingSync { rate, .. }) => SyncFault::Lie(*rate),
+            Fault::SlowDisk(SlowDisk { sync, .. }) => SyncFault::Slow(sync.clone()),
+            Fault::FailSync(FailSync { rate, .. }) => SyncFault::Fail(*rate),
+            Fault::FailSyncOnce(FailSyncOnce { times, .. }) => SyncFault::FailNext(*times),
+            Fault::ReorderSyncs(ReorderSyncs { within, .. }) => SyncFault::Reorder(*within),
+            Fault::StallDisk(_) => SyncFault::Stall,
+            Fault::LyingSync(LyingSync { rate, .. }) => SyncFault::Lie(*rate),
             other => unreachable!("{} is not a fault of syncs", other.name()),
         };
         self.active.push(ActiveDiskFault { fault: index, id: fault.id, kind });

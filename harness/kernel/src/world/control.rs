@@ -11,7 +11,7 @@ use stormglass_core::random::CausalId;
 use stormglass_core::system::{HostEvent, Role};
 use stormglass_core::time::{Duration, Time};
 use stormglass_plan::fault::{Forget, Release};
-use stormglass_plan::plan::OpenPlan;
+use stormglass_plan::plan::Plan;
 
 use super::key_of;
 use crate::disk_notes::PathsOf;
@@ -27,7 +27,7 @@ use crate::trace_buffer::TraceBuffer;
 
 /// The parts of a world that do not depend on its system.
 pub(super) struct Parts<'w> {
-    pub(super) plan: &'w mut Arc<OpenPlan>,
+    pub(super) plan: &'w mut Arc<Plan>,
     pub(super) hosts: &'w mut Machines,
     pub(super) network: &'w mut Network,
     pub(super) faults: &'w mut InjectedFaults,
@@ -41,7 +41,7 @@ pub(super) struct Parts<'w> {
 /// What needs the types of the system. Each method does the same as that of the world with its name, if there is one.
 pub(super) trait Control {
     fn parts(&mut self) -> Parts<'_>;
-    fn plan(&self) -> Arc<OpenPlan>;
+    fn plan(&self) -> Arc<Plan>;
     fn now(&self) -> Time;
     fn has_operating_system(&self) -> bool;
     fn paths(&self) -> PathsOf;

@@ -11,7 +11,7 @@ use stormglass_core::random::CausalId;
 use stormglass_core::system::{HostEvent, Node as _, Role, System};
 use stormglass_core::time::{Duration, Time};
 use stormglass_plan::fault::{Forget, Release};
-use stormglass_plan::plan::OpenPlan;
+use stormglass_plan::plan::Plan;
 
 use super::control::{Control, Parts};
 use super::{Observation, World};
@@ -40,7 +40,7 @@ impl<S: System> Control for World<S> {
         }
     }
 
-    fn plan(&self) -> Arc<OpenPlan> {
+    fn plan(&self) -> Arc<Plan> {
         self.plan.clone()
     }
 

@@ -15,7 +15,7 @@ use stormglass_core::system::{HostEvent, System};
 use stormglass_core::time::Time;
 use stormglass_core::trace::DropReason;
 use stormglass_plan::internal::points::Point;
-use stormglass_plan::plan::OpenPlan;
+use stormglass_plan::plan::Plan;
 use stormglass_plan::trigger::NodeEvent;
 
 use super::script::Steps;
@@ -38,7 +38,7 @@ impl<S: System> World<S> {
     /// The plan with the faults and the phases that its script has chosen so far; `None` if it has no script.
     #[doc(hidden)]
     #[must_use]
-    pub fn scripted_plan(&self) -> Option<Arc<OpenPlan>> {
+    pub fn scripted_plan(&self) -> Option<Arc<Plan>> {
         self.plan.script.is_some().then(|| self.plan.clone())
     }
 
@@ -74,7 +74,7 @@ impl<'w, S: System> Director<'w, S> {
     }
 
     #[must_use]
-    pub fn plan(&self) -> &OpenPlan {
+    pub fn plan(&self) -> &Plan {
         &self.0.plan
     }
 

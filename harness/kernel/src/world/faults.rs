@@ -6,12 +6,11 @@
 use stormglass_core::disk::{DiskFault, DiskFaultKind};
 use stormglass_core::random::{CausalId, Draws, Purpose};
 use stormglass_core::time::Time;
-use stormglass_core::trace::Kind;
-use stormglass_core::trace::Note;
-use stormglass_plan::fault::{BitRot, MisdirectedWrite, OpenFault, ReadError, Target};
+use stormglass_core::trace::{Kind, Note};
+use stormglass_plan::fault::{BitRot, Fault, MisdirectedWrite, ReadError, Target};
 use stormglass_plan::internal::script::{SCRIPTED, block_of};
 use stormglass_plan::kind::Family;
-use stormglass_plan::plan::OpenPlannedFault;
+use stormglass_plan::plan::PlannedFault;
 use stormglass_plan::trigger::Stage;
 
 use crate::points::Waiter;
@@ -43,7 +42,7 @@ impl dyn Control + '_ {
         {
             return script.early.push((index, id));
         }
-        let OpenPlannedFault { at, until, ref inject, .. } = plan.faults[index];
+        let PlannedFault { at, until, ref inject, .. } = plan.faults[index];
         let healing = at >= self.plan().timeline.heal;
         if let Some(trigger) = &plan.faults[index].after {
             if !healing {
@@ -78,7 +77,7 @@ impl dyn Control + '_ {
         if !self.parts().faults.may_begin(&plan, index) {
             return;
         }
-        let OpenPlannedFault { at, until, .. } = self.plan().faults[index];
+        let PlannedFault { at, until, .. } = self.plan().faults[index];
         let until = (self.now() + until.since(at)).min(self.plan().timeline.heal);
         if let Some(events) = self.parts().points {
             events.preferred = events.node_of(Waiter::Fault(index as u32));
@@ -142,7 +141,7 @@ impl dyn Control + '_ {
     }
 
     /// Begins a fault on one of its hosts.
-    fn begin_host_fault(&mut self, index: usize, id: CausalId, fault: &OpenPlannedFault, host: u32) {
+    fn begin_host_fault(&mut self, index: usize, id: CausalId, fault: &PlannedFault, host: u32) {
         match fault.inject.kind().family() {
             _ if let Some(action) = platform::action_of(&fault.inject) => {
                 self.order_node(index, id, action, host);
@@ -183,7 +182,7 @@ impl dyn Control + '_ {
                         Family::Process => self.end_process_fault(index, id, fault, host),
                         Family::Disk => self.end_disk_fault(index, host),
                         // The effect of a jump is permanent.
-                        _ if matches!(fault, OpenFault::ClockJump(_)) => {}
+                        _ if matches!(fault, Fault::ClockJump(_)) => {}
                         _ => self.change_clock(host, id, &|clock| clock.end_fault(index, fault, now)),
                     }
                 }
@@ -228,17 +227,17 @@ impl dyn Control + '_ {
         }
     }
 
-    fn begin_disk_fault(&mut self, index: usize, id: CausalId, fault: &OpenPlannedFault, host: u32) {
+    fn begin_disk_fault(&mut self, index: usize, id: CausalId, fault: &PlannedFault, host: u32) {
         let (disk, disk_faults) = self.parts().hosts.disk_and_faults(host);
         let kind = match &fault.inject {
-            OpenFault::BitRot(BitRot { bits, .. }) => {
+            Fault::BitRot(BitRot { bits, .. }) => {
                 let flipped = disk.flip_bits(*bits, &mut Draws::new(id, Purpose::Disk));
                 self.parts().faults.effect(index).bytes += flipped;
                 return;
             }
-            OpenFault::ReadError(ReadError { rate, .. }) => DiskFaultKind::Unreadable(*rate),
-            OpenFault::FullDisk(_) => DiskFaultKind::Full,
-            OpenFault::MisdirectedWrite(MisdirectedWrite { rate, .. }) => DiskFaultKind::Misdirected(*rate),
+            Fault::ReadError(ReadError { rate, .. }) => DiskFaultKind::Unreadable(*rate),
+            Fault::FullDisk(_) => DiskFaultKind::Full,
+            Fault::MisdirectedWrite(MisdirectedWrite { rate, .. }) => DiskFaultKind::Misdirected(*rate),
             _ => return disk_faults.begin(index, fault),
         };
         disk.add_fault(DiskFault::new(index as u64, id, kind));
@@ -263,7 +262,7 @@ impl dyn Control + '_ {
     }
 
     /// Chooses the nodes for those names in the targets of a fault that no node has yet.
-    fn name_nodes(&mut self, fault: &OpenFault, draws: &mut Draws) {
+    fn name_nodes(&mut self, fault: &Fault, draws: &mut Draws) {
         if self.plan().names.is_empty() {
             return;
         }

@@ -11,7 +11,7 @@ use stormglass_core::id::Address;
 use stormglass_core::internal::ConnectionsOf;
 use stormglass_core::random::CausalId;
 use stormglass_core::system::{Client as _, HostEvent, Node as _, System};
-use stormglass_plan::kind::OpenKind;
+use stormglass_plan::kind::Kind;
 
 use super::{World, key_of};
 use crate::hosts::Input;
@@ -104,7 +104,7 @@ impl<S: System> World<S> {
     pub(super) fn count_disturbed_calls(&mut self, host: u32) {
         let calls = self.hosts.take_disturbed_calls(host);
         if calls > 0
-            && let Some(fault) = self.faults.latest(&self.plan, host, OpenKind::ShortIo)
+            && let Some(fault) = self.faults.latest(&self.plan, host, Kind::ShortIo)
         {
             self.faults.effect(fault).disturbed += calls;
         }

@@ -1,14 +1,12 @@
 //! The part of faults that needs the types of the system: hosts start, crash and are replaced, timers move, and messages are removed.
 
-use stormglass_core::disk::CrashLoss;
-use stormglass_core::disk::Disk;
+use stormglass_core::disk::{CrashLoss, Disk};
 use stormglass_core::history::Outcome;
 use stormglass_core::id::Address;
 use stormglass_core::random::CausalId;
 use stormglass_core::system::{HostEvent, System};
-use stormglass_core::trace::Kind;
-use stormglass_core::trace::Note;
-use stormglass_plan::kind::OpenKind;
+use stormglass_core::trace::{Kind, Note};
+use stormglass_plan::kind::Kind as FaultKind;
 use stormglass_plan::trigger::NodeEvent;
 use stormglass_threads::panics;
 
@@ -127,9 +125,9 @@ impl<S: System> World<S> {
             self.notify(host, id, HostEvent::Paused);
         }
         for (kind, cause) in [
-            (OpenKind::ShortIo, id.child(FOLLOW_UP)),
-            (OpenKind::Preempt, id.child(FOLLOW_UP).child(0)),
-            (OpenKind::BadLookups, id.child(FOLLOW_UP).child(1)),
+            (FaultKind::ShortIo, id.child(FOLLOW_UP)),
+            (FaultKind::Preempt, id.child(FOLLOW_UP).child(0)),
+            (FaultKind::BadLookups, id.child(FOLLOW_UP).child(1)),
         ] {
             if S::OPERATING_SYSTEM && self.faults.latest(&self.plan, host, kind).is_some() {
                 self.control().tell_host(host, cause, kind);

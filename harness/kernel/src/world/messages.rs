@@ -4,9 +4,8 @@ use stormglass_core::id::Address;
 use stormglass_core::random::CausalId;
 use stormglass_core::system::System;
 use stormglass_core::time::Duration;
-use stormglass_core::trace::DropReason;
-use stormglass_core::trace::Kind;
-use stormglass_plan::fault::{Hold, OpenFault, Release};
+use stormglass_core::trace::{DropReason, Kind};
+use stormglass_plan::fault::{Fault, Hold, Release};
 
 use super::World;
 use super::effects::Step;
@@ -148,7 +147,7 @@ impl<S: System> World<S> {
     pub(super) fn release(&mut self, is_released: &dyn Fn(usize, &Release) -> bool) {
         let faults = &self.plan.faults;
         let released = self.held.release(|fault| match faults[fault].inject.unlimited() {
-            OpenFault::Hold(Hold { until, .. }) => is_released(fault, until),
+            Fault::Hold(Hold { until, .. }) => is_released(fault, until),
             _ => false,
         });
         for HeldMessage { to, from, message, id, .. } in released {

@@ -6,7 +6,7 @@ use stormglass_core::id::Address;
 use stormglass_core::random::CausalId;
 use stormglass_core::system::System;
 use stormglass_plan::internal::points::{Point, Reached};
-use stormglass_plan::kind::OpenKind;
+use stormglass_plan::kind::Kind;
 use stormglass_plan::trigger::{NodeEvent, Stage, Trigger};
 
 use super::World;
@@ -81,7 +81,7 @@ impl<S: System> World<S> {
                     continue;
                 }
                 Noticed::DisturbedLookups(count) => {
-                    let fault = self.faults.latest(&self.plan, host, OpenKind::BadLookups);
+                    let fault = self.faults.latest(&self.plan, host, Kind::BadLookups);
                     fault.into_iter().for_each(|fault| self.faults.effect(fault).disturbed += count);
                     continue;
                 }

@@ -9,7 +9,7 @@ use stormglass_core::system::System;
 use stormglass_core::time::Time;
 use stormglass_core::trace::Kind;
 use stormglass_plan::internal::points::Point;
-use stormglass_plan::plan::OpenPlan;
+use stormglass_plan::plan::Plan;
 use stormglass_plan::trigger::Stage;
 use stormglass_threads::panics;
 
@@ -77,7 +77,7 @@ impl<S: System> World<S> {
         self.accept(host, id, Input::Invoke(op));
     }
 
-    /// Whether the [order](OpenPlan::order) of the plan holds back the next operation of this client.
+    /// Whether the [order](Plan::order) of the plan holds back the next operation of this client.
     #[cold]
     fn waits_for_other_operation(&mut self, host: u32) -> bool {
         let (now, plan, mut unfinished) = (self.schedule.now(), &*self.plan, Vec::new());
@@ -136,12 +136,12 @@ impl<S: System> World<S> {
     }
 }
 
-fn is_expired(plan: &OpenPlan, index: u32, now: Time) -> bool {
+fn is_expired(plan: &Plan, index: u32, now: Time) -> bool {
     plan.operations[index as usize].at < plan.timeline.chaos && now >= plan.timeline.chaos
 }
 
 /// Whether the next of the operations with these indexes still waits for its point.
-fn waits_for_point(plan: &OpenPlan, points: Option<&Points>, indexes: &VecDeque<u32>, now: Time) -> bool {
+fn waits_for_point(plan: &Plan, points: Option<&Points>, indexes: &VecDeque<u32>, now: Time) -> bool {
     indexes.iter().find(|&&index| !is_expired(plan, index, now)).is_some_and(|&index| {
         plan.waits.contains_key(&plan.operations[index as usize].id)
             && points.is_some_and(|points| !points.is_released(Waiter::Operation(index), now))
@@ -149,12 +149,12 @@ fn waits_for_point(plan: &OpenPlan, points: Option<&Points>, indexes: &VecDeque<
 }
 
 /// Whether one of the operations with these indexes waits for another one.
-fn is_ordered(plan: &OpenPlan, indexes: &VecDeque<u32>) -> bool {
+fn is_ordered(plan: &Plan, indexes: &VecDeque<u32>) -> bool {
     indexes.iter().any(|&index| plan.order.iter().any(|pair| pair[1] == plan.operations[index as usize].id))
 }
 
 /// `unfinished` has the client and the index of each operation that is due and has not ended, in the order of each client.
-fn is_held_back(plan: &OpenPlan, now: Time, host: u32, unfinished: &[(u32, u32)]) -> bool {
+fn is_held_back(plan: &Plan, now: Time, host: u32, unfinished: &[(u32, u32)]) -> bool {
     let left = || unfinished.iter().filter(|&&(_, index)| !is_expired(plan, index, now));
     let id = |&(_, index): &(u32, u32)| plan.operations[index as usize].id;
     let next = left().find(|(client, _)| *client == host).map(id);

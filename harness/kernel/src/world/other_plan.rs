@@ -5,7 +5,7 @@ use std::sync::Arc;
 use stormglass_core::system::System;
 use stormglass_core::time::Time;
 use stormglass_plan::internal::points::follows_steps;
-use stormglass_plan::plan::OpenPlan;
+use stormglass_plan::plan::Plan;
 use stormglass_plan::problem::Problem;
 
 use super::World;
@@ -15,7 +15,7 @@ use crate::schedule::ControlEvent;
 
 impl<S: System> World<S> {
     /// Replaces the events that the present plan has scheduled by those of the other one, from where they differ.
-    pub(crate) fn continue_with(&mut self, plan: Arc<OpenPlan>) -> Result<(), Problem> {
+    pub(crate) fn continue_with(&mut self, plan: Arc<Plan>) -> Result<(), Problem> {
         let is_changed = self.schedule.is_forked() || self.faults.are_cancelled();
         let from = first_difference(&self.plan, &plan, self.now(), is_changed)?;
         let old = std::mem::replace(&mut self.plan, plan);
@@ -41,7 +41,7 @@ impl<S: System> World<S> {
     }
 }
 
-fn first_difference(old: &OpenPlan, new: &OpenPlan, now: Time, is_changed: bool) -> Result<Time, Problem> {
+fn first_difference(old: &Plan, new: &Plan, now: Time, is_changed: bool) -> Result<Time, Problem> {
     match old.agrees_until(new) {
         _ if is_changed => {
             Err(Problem::new("", "a run that was forked, or whose faults were cancelled, follows no plan"))

@@ -7,11 +7,11 @@ use stormglass_core::id::NodeId;
 use stormglass_core::random::{CausalId, Purpose};
 use stormglass_core::system::Role;
 use stormglass_core::time::{Duration, Time};
-use stormglass_plan::fault::OpenFault;
+use stormglass_plan::fault::Fault;
 use stormglass_plan::internal::points::Point;
 use stormglass_plan::internal::script::{CHECK, REPEATED, SCRIPTED, block_of, check_fault, check_point};
-use stormglass_plan::kind::OpenKind;
-use stormglass_plan::plan::{OpenPlan, OpenPlannedFault};
+use stormglass_plan::kind::Kind;
+use stormglass_plan::plan::{Plan, PlannedFault};
 use stormglass_plan::trigger::{NodeEvent, Trigger};
 
 use super::control::Control;
@@ -30,18 +30,13 @@ pub struct Steps<'w> {
 
 impl Steps<'_> {
     /// Begins a fault, now or `after` a point. `name` is what warnings call it. Returns its number among the faults and storms of the script.
-    pub fn inject(
-        &mut self,
-        inject: OpenFault,
-        after: Option<Trigger>,
-        name: String,
-    ) -> Result<usize, String> {
+    pub fn inject(&mut self, inject: Fault, after: Option<Trigger>, name: String) -> Result<usize, String> {
         let (now, heal) = (self.world.now(), self.world.plan().timeline.heal);
         check_fault(&self.world.plan(), self.facts, &inject).map_err(|it| it.to_string())?;
         after.iter().try_for_each(|it| check_point(self.facts, it)).map_err(|it| it.to_string())?;
         let (number, is_brief) = (self.next_number()?, inject.kind().lasts().is_none());
         let mut fault =
-            OpenPlannedFault::new(SCRIPTED + number as u64, now, if is_brief { now } else { heal }, inject);
+            PlannedFault::new(SCRIPTED + number as u64, now, if is_brief { now } else { heal }, inject);
         fault.after = after;
         let (index, id) = (self.add_to_plan(None, fault.clone()), self.id_of(fault.id));
         self.state().begun.push(Begun {
@@ -274,7 +269,7 @@ impl Steps<'_> {
             .ok_or_else(|| format!("a script can begin at most {MOST_STEPS} faults"))
     }
 
-    fn schedule_fault(&mut self, index: Option<usize>, fault: &OpenPlannedFault) -> usize {
+    fn schedule_fault(&mut self, index: Option<usize>, fault: &PlannedFault) -> usize {
         let (id, index) = (self.id_of(fault.id), self.add_to_plan(index, fault.clone()));
         self.world.schedule(fault.at, id, ControlEvent::BeginFault { fault: index as u32 });
         if !fault.inject.waits_for_leader() && fault.after.is_none() {
@@ -284,7 +279,7 @@ impl Steps<'_> {
     }
 
     /// Replaces the fault with this index, or appends one.
-    fn add_to_plan(&mut self, index: Option<usize>, fault: OpenPlannedFault) -> usize {
+    fn add_to_plan(&mut self, index: Option<usize>, fault: PlannedFault) -> usize {
         let faults = &mut self.plan_mut().faults;
         match index {
             Some(index) => faults[index] = fault,
@@ -317,14 +312,14 @@ impl Steps<'_> {
     fn is_away(&mut self, node: NodeId) -> bool {
         let (plan, faults) = (self.world.plan(), self.world.parts().faults);
         let has = |kind| faults.latest(&plan, plan.cluster.index_of(node.into())? as u32, kind);
-        has(OpenKind::Isolate).or_else(|| has(OpenKind::Pause)).is_some()
+        has(Kind::Isolate).or_else(|| has(Kind::Pause)).is_some()
     }
 
     fn id_of(&self, fault: u64) -> CausalId {
         CausalId::root(self.world.plan().seed, Purpose::Nemesis).child(fault)
     }
 
-    fn plan_mut(&mut self) -> &mut OpenPlan {
+    fn plan_mut(&mut self) -> &mut Plan {
         Arc::make_mut(self.world.parts().plan)
     }
 

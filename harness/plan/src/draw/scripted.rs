@@ -4,27 +4,27 @@ use stormglass_core::cluster::Cluster;
 use stormglass_core::time::Duration;
 
 use crate::internal::script::PlannedScript;
-use crate::kind::OpenKind;
+use crate::kind::Kind;
 use crate::nemesis::Storm;
-use crate::plan::OpenPlan;
-use crate::scenario::{OpenScenario, Phases};
+use crate::plan::Plan;
+use crate::scenario::{Phases, Scenario};
 
 /// The storm fits into the time limit, and changes no operations.
-pub(super) fn prepare(scenario: &mut OpenScenario) {
+pub(super) fn prepare(scenario: &mut Scenario) {
     let Some(script) = &scenario.script else { return };
     (scenario.phases.chaos, scenario.phases.idle) = (scenario.phases.chaos.min(script.limit), Duration::ZERO);
-    scenario.nemesis.iter_mut().for_each(|it| it.except.extend([OpenKind::Surge, OpenKind::HotKey]));
+    scenario.nemesis.iter_mut().for_each(|it| it.except.extend([Kind::Surge, Kind::HotKey]));
 }
 
 /// Clients keep their rate until the time limit.
-pub(super) fn widen(storm: &mut Storm, scenario: &OpenScenario) {
+pub(super) fn widen(storm: &mut Storm, scenario: &Scenario) {
     if let Some(script) = &scenario.script {
         *storm = Storm::spread(Phases { chaos: script.limit, ..storm.phases }, storm.members);
     }
 }
 
 /// Adds the script and its host to a plan whose faults were drawn for a storm of this length.
-pub(super) fn complete(plan: &mut OpenPlan, scenario: &OpenScenario, storm: Duration) {
+pub(super) fn complete(plan: &mut Plan, scenario: &Scenario, storm: Duration) {
     let Some(script) = &scenario.script else { return };
     plan.script = Some(PlannedScript { storm, test: script.test.clone() });
     plan.cluster =

@@ -66,7 +66,7 @@ impl Definition for BadLookups {
         }
     }
 
-    fn halved(&self) -> Vec<OpenFault> {
+    fn halved(&self) -> Vec<Fault> {
         steps(self, &[|it| it.delay = half_span(it.delay)])
     }
 

@@ -29,7 +29,7 @@ impl Definition for BitRot {
         check.bits(self.bits);
     }
 
-    fn halved(&self) -> Vec<OpenFault> {
+    fn halved(&self) -> Vec<Fault> {
         steps(self, &[|it| it.bits = half_count(it.bits, 1)])
     }
 

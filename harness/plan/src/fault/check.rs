@@ -3,7 +3,7 @@
 use stormglass_core::random::Ratio;
 use stormglass_core::time::{Duration, Skew};
 
-use super::OpenFault;
+use super::Fault;
 use crate::latency::Latency;
 use crate::problem::Problem;
 use crate::validate::{check_duration, check_latency};
@@ -21,7 +21,7 @@ pub(crate) struct Checker<'p> {
 
 impl<'p> Checker<'p> {
     /// Starts with a fault at `path`, such as `fault[2].inject`.
-    pub(crate) fn new(path: &str, fault: &OpenFault, problems: &'p mut Vec<Problem>) -> Checker<'p> {
+    pub(crate) fn new(path: &str, fault: &Fault, problems: &'p mut Vec<Problem>) -> Checker<'p> {
         Checker { path: format!("{path}.{}", fault.name()), problems }
     }
 
@@ -32,7 +32,7 @@ impl<'p> Checker<'p> {
     }
 
     /// Checks a fault that is the parameter `field`.
-    pub(super) fn inner(&mut self, field: &str, fault: &OpenFault) {
+    pub(super) fn inner(&mut self, field: &str, fault: &Fault) {
         fault.check(&format!("{}.{field}", self.path), self.problems);
     }
 

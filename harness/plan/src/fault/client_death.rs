@@ -29,7 +29,7 @@ impl Definition for ClientDeath {
         check.clients(self.clients);
     }
 
-    fn halved(&self) -> Vec<OpenFault> {
+    fn halved(&self) -> Vec<Fault> {
         steps(self, &[|it| it.clients = half_count(it.clients, 1)])
     }
 

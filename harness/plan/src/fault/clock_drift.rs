@@ -49,11 +49,11 @@ impl Definition for ClockDrift {
         }
     }
 
-    fn simpler(&self) -> Vec<OpenFault> {
+    fn simpler(&self) -> Vec<Fault> {
         steps(self, &[|it| only_wall(&mut it.clock)])
     }
 
-    fn halved(&self) -> Vec<OpenFault> {
+    fn halved(&self) -> Vec<Fault> {
         steps(self, &[|it| it.ppm = if it.ppm.unsigned_abs() >= 200 { it.ppm / 2 } else { it.ppm }])
     }
 

@@ -27,7 +27,7 @@ impl Definition for ClockFreeze {
         ClockFreeze { target: draw::any_node(draws), clock: Clock::Wall }
     }
 
-    fn simpler(&self) -> Vec<OpenFault> {
+    fn simpler(&self) -> Vec<Fault> {
         steps(self, &[|it| only_wall(&mut it.clock)])
     }
 

@@ -26,7 +26,7 @@ impl Definition for ClockJump {
         check.skew(self.by);
     }
 
-    fn halved(&self) -> Vec<OpenFault> {
+    fn halved(&self) -> Vec<Fault> {
         steps(self, &[|it| it.by = half_skew(it.by)])
     }
 

@@ -48,7 +48,7 @@ impl Definition for Corrupt {
         Some(&mut self.rate)
     }
 
-    fn halved(&self) -> Vec<OpenFault> {
+    fn halved(&self) -> Vec<Fault> {
         steps(self, &[|it| it.bits = half_count(it.bits, 1)])
     }
 

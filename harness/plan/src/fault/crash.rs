@@ -48,7 +48,7 @@ impl Definition for Crash {
         Crash { target, after_effects, unsynced: draw::unsynced(draws) }
     }
 
-    fn simpler(&self) -> Vec<OpenFault> {
+    fn simpler(&self) -> Vec<Fault> {
         steps(
             self,
             &[

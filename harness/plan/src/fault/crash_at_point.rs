@@ -49,7 +49,7 @@ impl Definition for CrashAtPoint {
         }
     }
 
-    fn simpler(&self) -> Vec<OpenFault> {
+    fn simpler(&self) -> Vec<Fault> {
         let CrashAtPoint { target, unsynced, .. } = self.clone();
         let mut found = vec![Crash { target, after_effects: None, unsynced }.into()];
         found.extend(steps(

@@ -79,7 +79,7 @@ impl Definition for CrashInRecovery {
         check.span("down", self.down);
     }
 
-    fn simpler(&self) -> Vec<OpenFault> {
+    fn simpler(&self) -> Vec<Fault> {
         let CrashInRecovery { target, unsynced, .. } = self.clone();
         let mut found = vec![Crash { target, after_effects: None, unsynced }.into()];
         found.extend(steps(
@@ -93,7 +93,7 @@ impl Definition for CrashInRecovery {
         found
     }
 
-    fn halved(&self) -> Vec<OpenFault> {
+    fn halved(&self) -> Vec<Fault> {
         steps(self, &[|it| it.times = it.times.map(|times| half_count(times, 2))])
     }
 

@@ -10,7 +10,7 @@ use stormglass_core::tolerance::Impact;
 
 use super::check::Checker;
 use super::draw::DrawContext;
-use super::{OpenFault, OpenKind, Target};
+use super::{Fault, Kind, Target};
 use crate::effect::Effect;
 use crate::kind::Family;
 use crate::nemesis::Participants;
@@ -37,7 +37,7 @@ pub(crate) trait Definition: Sized {
     /// Whether it can target clients.
     const ON_CLIENTS: bool = matches!(Self::FAMILY, Family::Network | Family::Clock);
     /// The kinds of which it is a variation. A profile has it only with one of these, so a scenario that leaves them out does not get it.
-    const VARIES: &[OpenKind] = &[];
+    const VARIES: &[Kind] = &[];
     /// Why it has no meaning for a system that is not made of programs, if it has none.
     const NEEDS_PROGRAMS: Option<&str> = None;
     /// Whether all parts keep running under it, but slowly or unreliably. The profile `gray` has these kinds.
@@ -64,17 +64,17 @@ pub(crate) trait Definition: Sized {
     }
 
     /// The fault of an older kind that it varies, with the same targets.
-    fn plain(&self) -> Option<OpenFault> {
+    fn plain(&self) -> Option<Fault> {
         None
     }
 
     /// Faults that are simpler by one step, the simplest first: without a detail, or of a simpler kind. For minimizing.
-    fn simpler(&self) -> Vec<OpenFault> {
+    fn simpler(&self) -> Vec<Fault> {
         Vec::new()
     }
 
     /// The fault with one parameter halved. For minimizing.
-    fn halved(&self) -> Vec<OpenFault> {
+    fn halved(&self) -> Vec<Fault> {
         Vec::new()
     }
 

@@ -49,7 +49,7 @@ impl Definition for Delay {
         Some(&mut self.rate)
     }
 
-    fn halved(&self) -> Vec<OpenFault> {
+    fn halved(&self) -> Vec<Fault> {
         steps(self, &[|it| it.add = half_latency(&it.add)])
     }
 

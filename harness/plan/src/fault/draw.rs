@@ -10,14 +10,14 @@ use stormglass_core::random::{Draws, Ratio};
 use stormglass_core::time::{Duration, Skew};
 
 use super::definition::ms;
-use super::{Clients, Direction, OpenKind, Target};
+use super::{Clients, Direction, Kind, Target};
 use crate::nemesis::ClockBounds;
 use crate::random::{log_uniform, log_uniform_span, weighted};
 
 /// What is known when a fault is drawn.
 pub(crate) struct DrawContext {
     /// The kinds that the storm may have.
-    pub(crate) kinds: Arc<[OpenKind]>,
+    pub(crate) kinds: Arc<[Kind]>,
     pub(crate) strength: Strength,
     pub(crate) clocks: ClockBounds,
     pub(crate) nodes: u32,

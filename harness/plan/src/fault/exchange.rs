@@ -73,7 +73,7 @@ impl Definition for Exchange {
     const LASTS: Option<(Duration, Duration)> = Some((ms(200), ms(5_000)));
     const NEEDS: Option<&str> =
         Some("a request that it describes must begin while it lasts, on a TCP connection between two hosts");
-    const VARIES: &[OpenKind] = &[OpenKind::Reset];
+    const VARIES: &[Kind] = &[Kind::Reset];
     const NEEDS_PROGRAMS: Option<&str> =
         Some("its messages have no connection; `only` takes one kind of message");
     const HARMS: &[Harm] = &[Harm::CostsTime];
@@ -105,7 +105,7 @@ impl Definition for Exchange {
         }
     }
 
-    fn simpler(&self) -> Vec<OpenFault> {
+    fn simpler(&self) -> Vec<Fault> {
         steps(self, &[|it| it.port = None])
     }
 

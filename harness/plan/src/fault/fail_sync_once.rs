@@ -34,7 +34,7 @@ impl Definition for FailSyncOnce {
         }
     }
 
-    fn halved(&self) -> Vec<OpenFault> {
+    fn halved(&self) -> Vec<Fault> {
         steps(self, &[|it| it.times = half_count(it.times, 1)])
     }
 

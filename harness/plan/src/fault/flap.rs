@@ -61,7 +61,7 @@ impl Definition for Flap {
         }
     }
 
-    fn simpler(&self) -> Vec<OpenFault> {
+    fn simpler(&self) -> Vec<Fault> {
         let Flap { target, direction, clients, .. } = self.clone();
         let mut found = vec![Isolate { target, direction, clients }.into()];
         found.extend(steps(self, &[|it| it.clients = Clients::Reach]));

@@ -33,7 +33,7 @@ impl Definition for Isolate {
         }
     }
 
-    fn simpler(&self) -> Vec<OpenFault> {
+    fn simpler(&self) -> Vec<Fault> {
         steps(self, &[|it| it.clients = Clients::Reach])
     }
 

@@ -36,7 +36,7 @@ impl Definition for NewAddress {
         }
     }
 
-    fn simpler(&self) -> Vec<OpenFault> {
+    fn simpler(&self) -> Vec<Fault> {
         vec![super::GracefulRestart::new(self.target.clone()).into()]
     }
 

@@ -16,47 +16,47 @@ pub struct Only {
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub message: Option<String>,
     /// Any fault of the network except `reset`, `forget`, `exchange` and `only`.
-    pub inject: Box<OpenFault>,
+    pub inject: Box<Fault>,
 }
 
 impl Only {
     /// The fault, for the packets to and from this port.
     #[must_use]
-    pub fn port(port: u16, fault: impl Into<OpenFault>) -> Only {
+    pub fn port(port: u16, fault: impl Into<Fault>) -> Only {
         Only { port: Some(port), ..Only::any(fault) }
     }
 
     /// The fault, for the messages with this variant.
     #[must_use]
-    pub fn message(variant: impl Into<String>, fault: impl Into<OpenFault>) -> Only {
+    pub fn message(variant: impl Into<String>, fault: impl Into<Fault>) -> Only {
         Only { message: Some(variant.into()), ..Only::any(fault) }
     }
 
     /// The fault, for one port or kind of message that the seed chooses.
     #[must_use]
-    pub fn any(fault: impl Into<OpenFault>) -> Only {
+    pub fn any(fault: impl Into<Fault>) -> Only {
         Only { port: None, message: None, inject: Box::new(fault.into()) }
     }
 
-    fn around(&self, faults: Vec<OpenFault>) -> Vec<OpenFault> {
+    fn around(&self, faults: Vec<Fault>) -> Vec<Fault> {
         let around = |fault| Only { inject: Box::new(fault), ..self.clone() }.into();
         faults.into_iter().filter(can_be_limited).map(around).collect()
     }
 }
 
-impl OpenFault {
+impl Fault {
     /// The fault inside an [`Only`], or else this one.
     #[must_use]
-    pub fn unlimited(&self) -> &OpenFault {
-        if let OpenFault::Only(only) = self { &only.inject } else { self }
+    pub fn unlimited(&self) -> &Fault {
+        if let Fault::Only(only) = self { &only.inject } else { self }
     }
 }
 
-fn can_be_limited(fault: &OpenFault) -> bool {
+fn can_be_limited(fault: &Fault) -> bool {
     fault.kind().family() == Family::Network
         && !matches!(
             fault,
-            OpenFault::Reset(_) | OpenFault::Forget(_) | OpenFault::Exchange(_) | OpenFault::Only(_)
+            Fault::Reset(_) | Fault::Forget(_) | Fault::Exchange(_) | Fault::Only(_)
         )
 }
 
@@ -69,11 +69,11 @@ impl Definition for Only {
     const NEEDS: Option<&str> = Some(
         "its links must carry packets of its `port`, or messages whose text in the trace begins with its `message`",
     );
-    const VARIES: &[OpenKind] =
-        &[OpenKind::Partition, OpenKind::Isolate, OpenKind::Loss, OpenKind::Delay, OpenKind::Hold];
+    const VARIES: &[Kind] =
+        &[Kind::Partition, Kind::Isolate, Kind::Loss, Kind::Delay, Kind::Hold];
 
     fn draw(cx: &DrawContext, draws: &mut Draws) -> Self {
-        let allowed: Vec<OpenKind> =
+        let allowed: Vec<Kind> =
             Self::VARIES.iter().copied().filter(|kind| cx.kinds.contains(kind)).collect();
         let kind = *draws
             .pick(if allowed.is_empty() { Self::VARIES } else { &allowed })
@@ -116,15 +116,15 @@ impl Definition for Only {
         }
     }
 
-    fn plain(&self) -> Option<OpenFault> {
+    fn plain(&self) -> Option<Fault> {
         Some(self.inject.plain())
     }
 
-    fn simpler(&self) -> Vec<OpenFault> {
+    fn simpler(&self) -> Vec<Fault> {
         self.around(self.inject.simpler())
     }
 
-    fn halved(&self) -> Vec<OpenFault> {
+    fn halved(&self) -> Vec<Fault> {
         self.around(self.inject.halved())
     }
 

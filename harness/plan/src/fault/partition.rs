@@ -36,7 +36,7 @@ impl Definition for Partition {
         Partition { side, direction: draw::direction(draws), clients: draw::clients(draws) }
     }
 
-    fn simpler(&self) -> Vec<OpenFault> {
+    fn simpler(&self) -> Vec<Fault> {
         steps(self, &[|it| it.clients = Clients::Reach])
     }
 

@@ -56,7 +56,7 @@ impl Definition for Preempt {
         r#"{ preempt = { target = "all", share = 0.5, hold = "20ms", choice = 7, place = 31 } }"#;
     const LASTS: Option<(Duration, Duration)> = Some((ms(500), ms(5_000)));
     const NEEDS: Option<&str> = Some("it needs a program with several threads, or with shared memory");
-    const VARIES: &[OpenKind] = &[OpenKind::Pause];
+    const VARIES: &[Kind] = &[Kind::Pause];
     const NEEDS_PROGRAMS: Option<&str> = Some("its steps have no threads");
     const HARMS: &[Harm] = &[Harm::HoldsUp];
 

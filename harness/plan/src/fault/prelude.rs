@@ -17,7 +17,7 @@ pub(super) use super::definition::{Definition, LongestLatency, added, late, loss
 pub(super) use super::draw::{self, DrawContext};
 pub(super) use super::text::{Route, clients, clock, counted, direction, drawn, unsynced};
 pub(super) use super::weaker::{half_count, half_latency, half_skew, half_span, lose, only_wall, steps};
-pub(super) use super::{Clients, Clock, Direction, OpenFault, OpenKind, Release, Target};
+pub(super) use super::{Clients, Clock, Direction, Fault, Kind, Release, Target};
 pub(super) use crate::effect::Effect;
 pub(super) use crate::kind::Family;
 pub(super) use crate::latency::Latency;

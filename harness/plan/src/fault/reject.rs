@@ -32,7 +32,7 @@ impl Definition for Reject {
         "packets between the nodes of one side and all others are refused at once; for programs";
     const EXAMPLE: &str = r#"{ reject = { side = "minority", clients = "reach" } }"#;
     const LASTS: Option<(Duration, Duration)> = Some((ms(50), ms(5_000)));
-    const VARIES: &[OpenKind] = &[OpenKind::Partition];
+    const VARIES: &[Kind] = &[Kind::Partition];
     const NEEDS_PROGRAMS: Option<&str> = Some("its messages have no connection that could be refused");
     const HARMS: &[Harm] = &[Harm::CostsTime];
 
@@ -41,11 +41,11 @@ impl Definition for Reject {
         Reject { side, clients }
     }
 
-    fn plain(&self) -> Option<OpenFault> {
+    fn plain(&self) -> Option<Fault> {
         Some(Partition { side: self.side.clone(), direction: Direction::Both, clients: self.clients }.into())
     }
 
-    fn simpler(&self) -> Vec<OpenFault> {
+    fn simpler(&self) -> Vec<Fault> {
         steps(self, &[|it| it.clients = Clients::Reach])
     }
 

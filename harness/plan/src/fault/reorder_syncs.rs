@@ -32,7 +32,7 @@ impl Definition for ReorderSyncs {
         check.span("within", self.within);
     }
 
-    fn halved(&self) -> Vec<OpenFault> {
+    fn halved(&self) -> Vec<Fault> {
         steps(self, &[|it| it.within = half_span(it.within)])
     }
 

@@ -39,7 +39,7 @@ impl Definition for RollingRestart {
         check.span("gap", self.gap);
     }
 
-    fn simpler(&self) -> Vec<OpenFault> {
+    fn simpler(&self) -> Vec<Fault> {
         steps(
             self,
             &[
@@ -49,7 +49,7 @@ impl Definition for RollingRestart {
         )
     }
 
-    fn halved(&self) -> Vec<OpenFault> {
+    fn halved(&self) -> Vec<Fault> {
         steps(self, &[|it| it.down = half_span(it.down)])
     }
 

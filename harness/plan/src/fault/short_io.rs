@@ -56,7 +56,7 @@ impl Definition for ShortIo {
         }
     }
 
-    fn simpler(&self) -> Vec<OpenFault> {
+    fn simpler(&self) -> Vec<Fault> {
         steps(self, &[|it| it.interrupted = Ratio::ZERO, |it| it.short = Ratio::ZERO])
     }
 

@@ -49,7 +49,7 @@ impl Definition for Slow {
         }
     }
 
-    fn halved(&self) -> Vec<OpenFault> {
+    fn halved(&self) -> Vec<Fault> {
         steps(self, &[|it| it.factor = half_count(it.factor, 2), |it| it.step = half_span(it.step)])
     }
 

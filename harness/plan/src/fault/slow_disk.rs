@@ -33,7 +33,7 @@ impl Definition for SlowDisk {
         check.latency("sync", &self.sync);
     }
 
-    fn halved(&self) -> Vec<OpenFault> {
+    fn halved(&self) -> Vec<Fault> {
         steps(self, &[|it| it.sync = half_latency(&it.sync)])
     }
 

@@ -36,7 +36,7 @@ impl Definition for SlowLink {
         check.factor(self.factor, self.factor == 1);
     }
 
-    fn halved(&self) -> Vec<OpenFault> {
+    fn halved(&self) -> Vec<Fault> {
         steps(self, &[|it| it.factor = half_count(it.factor, 2)])
     }
 

@@ -37,7 +37,7 @@ impl Definition for WanBrownOut {
         check.factor(self.factor, self.factor == 1 && self.loss.is_zero());
     }
 
-    fn halved(&self) -> Vec<OpenFault> {
+    fn halved(&self) -> Vec<Fault> {
         steps(self, &[|it| it.factor = half_count(it.factor, 2)])
     }
 

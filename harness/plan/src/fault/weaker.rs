@@ -3,14 +3,14 @@
 use stormglass_core::disk::CrashLoss;
 use stormglass_core::time::{Duration, Skew};
 
-use super::{Clock, OpenFault};
+use super::{Clock, Fault};
 use crate::latency::Latency;
 
 /// The minimum of halved durations.
 const SPAN: Duration = Duration::from_millis(1);
 
 /// The fault after each of these changes. Changes without an effect are left out.
-pub(super) fn steps<F: Clone + Into<OpenFault>>(fault: &F, changes: &[fn(&mut F)]) -> Vec<OpenFault> {
+pub(super) fn steps<F: Clone + Into<Fault>>(fault: &F, changes: &[fn(&mut F)]) -> Vec<Fault> {
     differing(&fault.clone().into(), changes.len(), &|index| {
         let mut changed = fault.clone();
         changes[index](&mut changed);
@@ -18,7 +18,7 @@ pub(super) fn steps<F: Clone + Into<OpenFault>>(fault: &F, changes: &[fn(&mut F)
     })
 }
 
-fn differing(original: &OpenFault, count: usize, changed: &dyn Fn(usize) -> OpenFault) -> Vec<OpenFault> {
+fn differing(original: &Fault, count: usize, changed: &dyn Fn(usize) -> Fault) -> Vec<Fault> {
     (0..count).map(changed).filter(|changed| changed != original).collect()
 }
 

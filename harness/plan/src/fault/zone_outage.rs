@@ -26,7 +26,7 @@ impl Definition for ZoneOutage {
         ZoneOutage { zone: None, unsynced: draw::unsynced(draws) }
     }
 
-    fn simpler(&self) -> Vec<OpenFault> {
+    fn simpler(&self) -> Vec<Fault> {
         steps(
             self,
             &[

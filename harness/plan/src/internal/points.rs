@@ -5,7 +5,7 @@ use stormglass_core::system::Role;
 use stormglass_core::time::{Duration, Time};
 
 use super::requests::begins_with;
-use crate::plan::OpenPlan;
+use crate::plan::Plan;
 use crate::trigger::{NodeEvent, Stage, Trigger};
 
 /// Something for which a step can wait.
@@ -66,7 +66,7 @@ pub fn needs_steps(trigger: &Trigger) -> bool {
 
 /// Whether a run of this plan follows them. A run with a boot may continue with any plan.
 #[must_use]
-pub fn follows_steps(plan: &OpenPlan) -> bool {
+pub fn follows_steps(plan: &Plan) -> bool {
     plan.boot.is_some()
         || plan.script.is_some()
         || !plan.names.is_empty()

@@ -9,8 +9,8 @@ use stormglass_core::id::Address;
 use stormglass_core::random::Ratio;
 use stormglass_core::time::Duration;
 
-use crate::fault::{Clients, Crash, Direction, Hold, Isolate, OpenFault, Pause, Release, Sever, Target};
-use crate::plan::{OpenPlan, OpenPlannedFault};
+use crate::fault::{Clients, Crash, Direction, Fault, Hold, Isolate, Pause, Release, Sever, Target};
+use crate::plan::{Plan, PlannedFault};
 use crate::scenario::Scenario;
 
 /// The warning for a script that leaves tasks behind.
@@ -72,7 +72,7 @@ impl Default for Script {
 
 /// The host of the script, if the plan has one.
 #[must_use]
-pub fn host_of(plan: &OpenPlan) -> Option<Address> {
+pub fn host_of(plan: &Plan) -> Option<Address> {
     plan.script.as_ref().and_then(|_| plan.cluster.clients().last()).map(Address::from)
 }
 
@@ -84,7 +84,7 @@ pub fn test_of(scenario: &Scenario) -> Option<String> {
 
 /// Whether this fault of the plan happens only in a storm that its script asks for.
 #[must_use]
-pub const fn waits_for_storm(plan: &OpenPlan, fault: &OpenPlannedFault) -> bool {
+pub const fn waits_for_storm(plan: &Plan, fault: &PlannedFault) -> bool {
     plan.script.is_some() && fault.timed().is_none()
 }
 
@@ -93,18 +93,18 @@ pub mod verbs {
     use super::*;
 
     #[must_use]
-    pub fn isolate(hosts: &[Address]) -> OpenFault {
+    pub fn isolate(hosts: &[Address]) -> Fault {
         Isolate { target: Target::of_hosts(hosts), direction: Direction::Both, clients: Clients::Reach }
             .into()
     }
 
     #[must_use]
-    pub fn cut(one: &[Address], other: &[Address]) -> OpenFault {
+    pub fn cut(one: &[Address], other: &[Address]) -> Fault {
         Sever { from: Target::of_hosts(one), to: Target::of_hosts(other), direction: Direction::Both }.into()
     }
 
     #[must_use]
-    pub fn hold(from: &[Address], to: &[Address]) -> OpenFault {
+    pub fn hold(from: &[Address], to: &[Address]) -> Fault {
         Hold {
             rate: Ratio::ONE,
             until: Release::Lifted,
@@ -115,18 +115,18 @@ pub mod verbs {
     }
 
     #[must_use]
-    pub fn kill(hosts: &[Address]) -> OpenFault {
+    pub fn kill(hosts: &[Address]) -> Fault {
         Crash { target: Target::of_hosts(hosts), after_effects: None, unsynced: CrashLoss::Nothing }.into()
     }
 
     #[must_use]
-    pub fn power_off(hosts: &[Address]) -> OpenFault {
+    pub fn power_off(hosts: &[Address]) -> Fault {
         Crash { target: Target::of_hosts(hosts), after_effects: None, unsynced: crate::fault::power_loss() }
             .into()
     }
 
     #[must_use]
-    pub fn pause(hosts: &[Address]) -> OpenFault {
+    pub fn pause(hosts: &[Address]) -> Fault {
         Pause { target: Target::of_hosts(hosts) }.into()
     }
 }

@@ -8,35 +8,30 @@ use stormglass_core::time::Duration;
 
 use super::targets::adapt_targets;
 use super::{FAULTS_MAX, FaultSource, dense, fault_id};
-use crate::fault::{OpenFault, Strength, Target};
-use crate::kind::OpenKind;
-use crate::plan::{OpenPlannedFault, Timeline};
+use crate::fault::{Fault, Strength, Target};
+use crate::kind::Kind;
+use crate::plan::{PlannedFault, Timeline};
 use crate::random::{self, log_uniform, log_uniform_span, weighted};
 use crate::trigger::{NodeEvent, Trigger};
 
-const FIRST: [(u32, OpenKind); 9] = [
-    (5, OpenKind::FailSyncOnce),
-    (1, OpenKind::FailSync),
-    (1, OpenKind::FullDisk),
-    (3, OpenKind::SlowDisk),
-    (1, OpenKind::StallDisk),
-    (4, OpenKind::Crash),
-    (3, OpenKind::Isolate),
-    (1, OpenKind::Partition),
-    (1, OpenKind::Pause),
+const FIRST: [(u32, Kind); 9] = [
+    (5, Kind::FailSyncOnce),
+    (1, Kind::FailSync),
+    (1, Kind::FullDisk),
+    (3, Kind::SlowDisk),
+    (1, Kind::StallDisk),
+    (4, Kind::Crash),
+    (3, Kind::Isolate),
+    (1, Kind::Partition),
+    (1, Kind::Pause),
 ];
-const LATER: [(u32, OpenKind); 5] = [
-    (7, OpenKind::Crash),
-    (2, OpenKind::Isolate),
-    (1, OpenKind::Partition),
-    (1, OpenKind::Pause),
-    (1, OpenKind::FailSyncOnce),
-];
+const LATER: [(u32, Kind); 5] =
+    [(7, Kind::Crash), (2, Kind::Isolate), (1, Kind::Partition), (1, Kind::Pause), (1, Kind::FailSyncOnce)];
 const MOST_CHAINS: u64 = 6;
 const MOST_LINKS: u64 = 3;
 
 /// A third of the seeds have only chains, a third only dense faults, and a third both.
-pub(super) fn with_dense(source: &FaultSource<'_>, kinds: &[OpenKind]) -> Vec<OpenPlannedFault> {
+pub(super) fn with_dense(source: &FaultSource<'_>, kinds: &[Kind]) -> Vec<PlannedFault> {
     let draws = &mut random::draws(source.seed, Purpose::Nemesis, "chains");
     let (third, mut faults) = (draws.below(3), Vec::new());
     for chain in (0..draws.between(2, MOST_CHAINS)).filter(|_| third < 2) {
@@ -48,7 +43,7 @@ pub(super) fn with_dense(source: &FaultSource<'_>, kinds: &[OpenKind]) -> Vec<Op
     faults
 }
 
-fn add_chain(source: &FaultSource<'_>, kinds: &[OpenKind], chain: u64, faults: &mut Vec<OpenPlannedFault>) {
+fn add_chain(source: &FaultSource<'_>, kinds: &[Kind], chain: u64, faults: &mut Vec<PlannedFault>) {
     let cause = random::cause(source.seed, Purpose::Nemesis, "chains").child(chain);
     let draws = &mut Draws::new(cause, Purpose::Nemesis);
     let Timeline { warm_up, chaos, heal, .. } = source.timeline;
@@ -68,8 +63,7 @@ fn add_chain(source: &FaultSource<'_>, kinds: &[OpenKind], chain: u64, faults: &
         aim(&mut inject, after.is_some(), draws);
         let until = (at + log_uniform_span(draws, timer / 2, timer * 3).rounded()).min(heal);
         let id = fault_id(kind, FAULTS_MAX * 6 + chain * MOST_LINKS + link);
-        faults
-            .push(OpenPlannedFault { after: after.clone(), ..OpenPlannedFault::new(id, at, until, inject) });
+        faults.push(PlannedFault { after: after.clone(), ..PlannedFault::new(id, at, until, inject) });
         // The next fault must not take an event that comes before this one can begin.
         if let Some(Trigger::Event { delay, .. }) = after {
             at += delay;
@@ -81,11 +75,11 @@ fn add_chain(source: &FaultSource<'_>, kinds: &[OpenKind], chain: u64, faults: &
 }
 
 /// Most faults that wait hit the node of their event. A loss of power may hit all.
-fn aim(fault: &mut OpenFault, waits: bool, draws: &mut Draws) {
+fn aim(fault: &mut Fault, waits: bool, draws: &mut Draws) {
     if waits && draws.below(4) > 0 {
         fault.targets_mut().into_iter().for_each(|target| *target = Target::One);
     }
-    if let OpenFault::Crash(crash) = fault {
+    if let Fault::Crash(crash) = fault {
         crash.after_effects = None;
         if waits && draws.below(2) == 0 {
             crash.unsynced = CrashLoss::Everything;
@@ -97,14 +91,14 @@ fn aim(fault: &mut OpenFault, waits: bool, draws: &mut Draws) {
 }
 
 /// An event that a fault of this kind causes, or makes dangerous.
-fn consequence(kind: OpenKind, source: &FaultSource<'_>, draws: &mut Draws) -> Trigger {
+fn consequence(kind: Kind, source: &FaultSource<'_>, draws: &mut Draws) -> Trigger {
     use NodeEvent::{FailedSync, Rename, Reply, Restart, RoleChange, Sync, UnusualLine};
     let takeover = if source.participants.leaders { RoleChange } else { UnusualLine };
     let (events, most): (&[NodeEvent], u64) = match kind {
-        OpenKind::FailSyncOnce | OpenKind::FailSync => (&[FailedSync], 1),
-        OpenKind::FullDisk => (&[UnusualLine], 4),
-        OpenKind::SlowDisk | OpenKind::StallDisk => (&[Reply, Reply, Rename, Sync], 8),
-        OpenKind::Crash if draws.below(2) == 0 => (&[Restart], 1),
+        Kind::FailSyncOnce | Kind::FailSync => (&[FailedSync], 1),
+        Kind::FullDisk => (&[UnusualLine], 4),
+        Kind::SlowDisk | Kind::StallDisk => (&[Reply, Reply, Rename, Sync], 8),
+        Kind::Crash if draws.below(2) == 0 => (&[Restart], 1),
         _ => (&[takeover], 4),
     };
     let event = events[draws.below(events.len() as u64) as usize];

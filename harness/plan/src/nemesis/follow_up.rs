@@ -8,23 +8,18 @@ use stormglass_core::time::Duration;
 
 use super::FAULTS_MAX;
 use crate::fault::Target;
-use crate::kind::OpenKind;
-use crate::plan::{OpenPlannedFault, Timeline};
+use crate::kind::Kind;
+use crate::plan::{PlannedFault, Timeline};
 use crate::random::log_uniform_span;
 
 /// The id of a follow-up is the id of the first fault plus this.
 const ID_OFFSET: u64 = FAULTS_MAX * 2;
 
 /// The fault that follows this one, if there is one.
-pub(super) fn follow_up(
-    first: &OpenPlannedFault,
-    cause: CausalId,
-    timeline: &Timeline,
-) -> Option<OpenPlannedFault> {
-    let removes_leader = matches!(
-        first.inject.kind(),
-        OpenKind::Partition | OpenKind::Isolate | OpenKind::Crash | OpenKind::Pause
-    ) && first.inject.targets() == [Target::Leader];
+pub(super) fn follow_up(first: &PlannedFault, cause: CausalId, timeline: &Timeline) -> Option<PlannedFault> {
+    let removes_leader =
+        matches!(first.inject.kind(), Kind::Partition | Kind::Isolate | Kind::Crash | Kind::Pause)
+            && first.inject.targets() == [Target::Leader];
     let mut draws = Draws::new(cause.child(ID_OFFSET), Purpose::Nemesis);
     if !removes_leader || draws.below(3) > 0 {
         return None;
@@ -39,18 +34,18 @@ pub(super) fn follow_up(
     let mut inject = first.inject.clone();
     inject.targets_mut().into_iter().for_each(|old| *old = target.clone());
     let until = (at + lasts).min(timeline.heal);
-    (at < timeline.heal).then(|| OpenPlannedFault::new(first.id + ID_OFFSET, at, until, inject))
+    (at < timeline.heal).then(|| PlannedFault::new(first.id + ID_OFFSET, at, until, inject))
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
     use crate::nemesis::spread::tests::drawn;
-    use crate::nemesis::{OpenNemesis, Profile};
+    use crate::nemesis::{Nemesis, Profile};
 
     #[test]
     fn a_third_of_the_faults_that_remove_the_leader_have_a_follow_up() {
-        let nemesis = OpenNemesis { profile: Profile::Process, ..OpenNemesis::default() };
+        let nemesis = Nemesis { profile: Profile::Process, ..Nemesis::default() };
         let (mut first, mut on_election, mut soon_after) = (0, 0, 0);
         for seed in 0..2_000 {
             let faults = drawn(&nemesis, seed);
@@ -59,7 +54,7 @@ mod tests {
                 let kind = fault.inject.kind();
                 match faults.iter().find(|before| before.id + ID_OFFSET == fault.id) {
                     None => {
-                        first += u32::from(on_leader && matches!(kind, OpenKind::Crash | OpenKind::Pause));
+                        first += u32::from(on_leader && matches!(kind, Kind::Crash | Kind::Pause));
                     }
                     Some(before) if fault.inject.waits_for_leader() => {
                         assert_eq!((fault.at, kind), (before.at, before.inject.kind()));

@@ -8,16 +8,16 @@ use stormglass_core::time::Duration;
 
 use super::{FAULTS_MAX, Storm, fault_id, has_bounds};
 use crate::fault::{Forget, Target};
-use crate::kind::OpenKind;
-use crate::plan::OpenPlannedFault;
-use crate::scenario::OpenScenario;
+use crate::kind::Kind;
+use crate::plan::PlannedFault;
+use crate::scenario::Scenario;
 
 /// The number of the last faults, and the time after each. One of them finds a connection idle that a health check uses every two seconds.
 const LAST: (u64, Duration) = (3, Duration::from_millis(700));
 
 /// Lengthens the phases of a storm with these faults, and adds the last ones.
-pub(crate) fn complete(storm: &mut Storm, scenario: &OpenScenario, faults: &mut Vec<OpenPlannedFault>) {
-    if has_bounds(scenario) || faults.iter().all(|fault| fault.inject.kind() != OpenKind::Forget) {
+pub(crate) fn complete(storm: &mut Storm, scenario: &Scenario, faults: &mut Vec<PlannedFault>) {
+    if has_bounds(scenario) || faults.iter().all(|fault| fault.inject.kind() != Kind::Forget) {
         return;
     }
     let (phases, (count, gap)) = (&mut storm.phases, LAST);
@@ -26,8 +26,8 @@ pub(crate) fn complete(storm: &mut Storm, scenario: &OpenScenario, faults: &mut 
         let first = phases.timeline().heal + phases.settle;
         phases.idle += phases.settle + gap * count;
         faults.extend((0..count).map(|number| {
-            let (id, at) = (fault_id(OpenKind::Forget, FAULTS_MAX * 9 + number), first + gap * number);
-            OpenPlannedFault::new(id, at, at, Forget::new(Target::All, Target::All).into())
+            let (id, at) = (fault_id(Kind::Forget, FAULTS_MAX * 9 + number), first + gap * number);
+            PlannedFault::new(id, at, at, Forget::new(Target::All, Target::All).into())
         }));
     }
     phases.settle += TIME_TO_NOTICE;

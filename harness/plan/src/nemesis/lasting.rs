@@ -5,22 +5,22 @@
 use stormglass_core::random::{Draws, Purpose};
 
 use super::{FAULTS_MAX, FaultSource, dense, fault_id};
-use crate::fault::{Direction, OpenFault, Strength, Target};
-use crate::kind::OpenKind;
-use crate::plan::{OpenPlannedFault, Timeline};
+use crate::fault::{Direction, Fault, Strength, Target};
+use crate::kind::Kind;
+use crate::plan::{PlannedFault, Timeline};
 use crate::random::{self, weighted};
 
 /// One or two faults that begin at the end of the prelude, and last until all faults end.
-pub(super) fn draw(source: &FaultSource<'_>, kinds: &[OpenKind]) -> Vec<OpenPlannedFault> {
+pub(super) fn draw(source: &FaultSource<'_>, kinds: &[Kind]) -> Vec<PlannedFault> {
     let weights = [
-        (6, OpenKind::Crash),
-        (3, OpenKind::Isolate),
-        (1, OpenKind::Pause),
-        (1, OpenKind::StallDisk),
-        (1, OpenKind::ClientDeath),
-        (1, OpenKind::ZoneOutage),
-        (1, OpenKind::RegionOutage),
-        (1, OpenKind::WanCut),
+        (6, Kind::Crash),
+        (3, Kind::Isolate),
+        (1, Kind::Pause),
+        (1, Kind::StallDisk),
+        (1, Kind::ClientDeath),
+        (1, Kind::ZoneOutage),
+        (1, Kind::RegionOutage),
+        (1, Kind::WanCut),
     ];
     let weights: Vec<_> = weights.into_iter().filter(|(_, kind)| kinds.contains(kind)).collect();
     if weights.is_empty() {
@@ -41,12 +41,12 @@ pub(super) fn draw(source: &FaultSource<'_>, kinds: &[OpenKind]) -> Vec<OpenPlan
             *target = draw_target(source, draws);
         }
         match &mut inject {
-            OpenFault::Isolate(isolate) => isolate.direction = Direction::Both,
-            OpenFault::Crash(crash) => crash.after_effects = None,
+            Fault::Isolate(isolate) => isolate.direction = Direction::Both,
+            Fault::Crash(crash) => crash.after_effects = None,
             _ => {}
         }
         let id = fault_id(kind, FAULTS_MAX * 4 + number);
-        faults.push(OpenPlannedFault::new(id, at, heal, inject));
+        faults.push(PlannedFault::new(id, at, heal, inject));
     }
     faults
 }

@@ -6,21 +6,17 @@
 use stormglass_core::random::{Purpose, Ratio, Seed};
 use stormglass_core::time::Duration;
 
-use crate::fault::{Delay, Hold, OpenFault, Release, Target};
-use crate::kind::OpenKind;
+use crate::fault::{Delay, Fault, Hold, Release, Target};
+use crate::kind::Kind;
 use crate::latency::Latency;
-use crate::plan::{OpenPlannedFault, Timeline};
+use crate::plan::{PlannedFault, Timeline};
 use crate::random::{self, log_uniform, log_uniform_span};
 
 /// The id of this fault. It is larger than the ids of all other drawn faults.
 pub(super) const ID: u64 = 990_000;
 
 /// The fault that delays these messages, if the seed has it and the scenario allows its kind.
-pub(super) fn late_messages(
-    allowed: &[OpenKind],
-    seed: Seed,
-    timeline: &Timeline,
-) -> Option<OpenPlannedFault> {
+pub(super) fn late_messages(allowed: &[Kind], seed: Seed, timeline: &Timeline) -> Option<PlannedFault> {
     // The name is part of the key: another name would change the plans of all seeds.
     let mut draws = random::draws(seed, Purpose::Nemesis, "stragglers");
     if draws.below(2) == 0 {
@@ -31,14 +27,14 @@ pub(super) fn late_messages(
     let late = log_uniform_span(&mut draws, Duration::from_millis(200), Duration::from_secs(3)).rounded();
     let (from, to) = (Target::All, Target::All);
     let (kind, inject) = match draws.below(2) {
-        0 => (OpenKind::Hold, OpenFault::Hold(Hold { rate, until: Release::Leader, from, to })),
+        0 => (Kind::Hold, Fault::Hold(Hold { rate, until: Release::Leader, from, to })),
         _ => {
             let add = Latency::Uniform { min: late / 2, max: late };
-            (OpenKind::Delay, OpenFault::Delay(Delay { add, rate, from, to }))
+            (Kind::Delay, Fault::Delay(Delay { add, rate, from, to }))
         }
     };
     let Timeline { warm_up, heal, .. } = *timeline;
-    let planned = OpenPlannedFault::new(ID, warm_up, heal, inject);
+    let planned = PlannedFault::new(ID, warm_up, heal, inject);
     (allowed.contains(&kind) && warm_up < heal).then_some(planned)
 }
 
@@ -50,11 +46,11 @@ mod tests {
     #[test]
     fn half_of_the_seeds_have_late_messages_if_the_scenario_allows_them() {
         let timeline = Phases::default().timeline();
-        let seeds = |allowed: &[OpenKind]| {
+        let seeds = |allowed: &[Kind]| {
             (0..2_000).filter(|&seed| late_messages(allowed, Seed(seed), &timeline).is_some()).count()
         };
-        assert!((900..1_100).contains(&seeds(&[OpenKind::Delay, OpenKind::Hold])));
-        assert!((400..600).contains(&seeds(&[OpenKind::Hold])));
-        assert_eq!(seeds(&[OpenKind::Crash]), 0);
+        assert!((900..1_100).contains(&seeds(&[Kind::Delay, Kind::Hold])));
+        assert!((400..600).contains(&seeds(&[Kind::Hold])));
+        assert_eq!(seeds(&[Kind::Crash]), 0);
     }
 }

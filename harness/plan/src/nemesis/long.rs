@@ -5,22 +5,22 @@ use stormglass_core::random::{Draws, Purpose};
 use super::targets::adapt_targets;
 use super::{FAULTS_MAX, FaultSource, fault_id};
 use crate::fault::Strength;
-use crate::kind::{Family, OpenKind};
-use crate::plan::{OpenPlannedFault, Timeline};
+use crate::kind::{Family, Kind};
+use crate::plan::{PlannedFault, Timeline};
 use crate::random::{self, log_uniform_span, weighted};
 
 /// One to four long faults. Most of them take nodes away.
-pub(super) fn draw(source: &FaultSource<'_>, kinds: &[OpenKind]) -> Vec<OpenPlannedFault> {
-    let weight = |kind: OpenKind| match kind {
-        OpenKind::Crash | OpenKind::Isolate | OpenKind::Partition | OpenKind::RegionOutage => 8,
-        OpenKind::Pause | OpenKind::WanCut | OpenKind::ZoneOutage => 4,
+pub(super) fn draw(source: &FaultSource<'_>, kinds: &[Kind]) -> Vec<PlannedFault> {
+    let weight = |kind: Kind| match kind {
+        Kind::Crash | Kind::Isolate | Kind::Partition | Kind::RegionOutage => 8,
+        Kind::Pause | Kind::WanCut | Kind::ZoneOutage => 4,
         _ => 1,
     };
     // A long surge only makes the run costly.
     let lasting = kinds.iter().filter(|kind| kind.lasts().is_some() && kind.family() != Family::Load);
     // A variation would take the place of a fault that takes nodes away.
     let lasting = lasting.filter(|kind| !kind.varies().iter().any(|original| kinds.contains(original)));
-    let weights: Vec<(u32, OpenKind)> = lasting.map(|&kind| (weight(kind), kind)).collect();
+    let weights: Vec<(u32, Kind)> = lasting.map(|&kind| (weight(kind), kind)).collect();
     if weights.is_empty() {
         return Vec::new();
     }
@@ -35,7 +35,7 @@ pub(super) fn draw(source: &FaultSource<'_>, kinds: &[OpenKind]) -> Vec<OpenPlan
         let mut inject = kind.draw(&source.context(Strength::new(4)), &mut draws);
         adapt_targets(&mut inject, source.participants, &mut draws);
         let id = fault_id(kind, FAULTS_MAX * 4 + number);
-        OpenPlannedFault::new(id, at, (at + lasts).min(heal), inject)
+        PlannedFault::new(id, at, (at + lasts).min(heal), inject)
     };
     (1..=Draws::new(cause.child(0), Purpose::Nemesis).between(1, 4)).map(fault).collect()
 }

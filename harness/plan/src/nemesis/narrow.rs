@@ -6,17 +6,17 @@ use stormglass_core::time::Duration;
 
 use super::targets::adapt_targets;
 use super::{FaultSource, dense, fault_id};
-use crate::fault::{Delay, OpenFault, Strength, Target};
+use crate::fault::{Delay, Fault, Strength, Target};
 use crate::internal::points::named_event;
-use crate::kind::{Family, OpenKind};
+use crate::kind::{Family, Kind};
 use crate::latency::Latency;
-use crate::plan::{OpenPlannedFault, Timeline};
+use crate::plan::{PlannedFault, Timeline};
 use crate::random::{self, log_uniform_span, weighted};
 use crate::trigger::NodeEvent;
 
 const MOST_FAULTS: u64 = 24;
 
-pub(super) fn draw(source: &FaultSource<'_>, kinds: &[OpenKind]) -> Vec<OpenPlannedFault> {
+pub(super) fn draw(source: &FaultSource<'_>, kinds: &[Kind]) -> Vec<PlannedFault> {
     let draws =
         &mut Draws::new(random::cause(source.seed, Purpose::Nemesis, "narrow").child(0), Purpose::Nemesis);
     let weights =
@@ -41,14 +41,14 @@ pub(super) fn draw(source: &FaultSource<'_>, kinds: &[OpenKind]) -> Vec<OpenPlan
         let after = draws.chance(aimed).then(|| dense::aim(&mut inject, event, draws));
         let lasts = match kind.lasts() {
             None => Duration::ZERO,
-            Some(_) if kind == OpenKind::Crash && draws.below(2) == 0 => {
+            Some(_) if kind == Kind::Crash && draws.below(2) == 0 => {
                 log_uniform_span(draws, timer / 64, timer / 2)
             }
             Some(_) => log_uniform_span(draws, timer / 2, timer * 2),
         };
         let until = (at + lasts.rounded()).min(heal);
         let mut fault =
-            OpenPlannedFault { after, ..OpenPlannedFault::new(fault_id(kind, number), at, until, inject) };
+            PlannedFault { after, ..PlannedFault::new(fault_id(kind, number), at, until, inject) };
         if takes_leader_away(&fault.inject) && draws.chance(until_moved) {
             let later = log_uniform_span(draws, timer / 256, timer).rounded();
             fault.ends_after =
@@ -67,17 +67,13 @@ pub(super) fn draw(source: &FaultSource<'_>, kinds: &[OpenKind]) -> Vec<OpenPlan
     faults
 }
 
-const fn weight(kind: OpenKind) -> u32 {
+const fn weight(kind: Kind) -> u32 {
     match kind {
-        OpenKind::Crash => 20,
-        OpenKind::Isolate => 12,
-        OpenKind::Pause
-        | OpenKind::Sever
-        | OpenKind::Partition
-        | OpenKind::RegionOutage
-        | OpenKind::WanCut => 5,
-        OpenKind::FailSyncOnce | OpenKind::StallDisk | OpenKind::SlowDisk | OpenKind::Hold => 3,
-        OpenKind::Only | OpenKind::Exchange | OpenKind::Preempt | OpenKind::ClockJump => 3,
+        Kind::Crash => 20,
+        Kind::Isolate => 12,
+        Kind::Pause | Kind::Sever | Kind::Partition | Kind::RegionOutage | Kind::WanCut => 5,
+        Kind::FailSyncOnce | Kind::StallDisk | Kind::SlowDisk | Kind::Hold => 3,
+        Kind::Only | Kind::Exchange | Kind::Preempt | Kind::ClockJump => 3,
         _ => 1,
     }
 }
@@ -91,20 +87,19 @@ fn victim(source: &FaultSource<'_>, draws: &mut Draws) -> Target {
     }
 }
 
-fn takes_leader_away(fault: &OpenFault) -> bool {
-    use OpenKind::{Crash, Isolate, Partition, Pause, StallDisk};
+fn takes_leader_away(fault: &Fault) -> bool {
+    use Kind::{Crash, Isolate, Partition, Pause, StallDisk};
     matches!(fault.kind(), Crash | Isolate | Partition | Pause | StallDisk)
         && fault.targets() == [Target::Leader]
 }
 
 /// In a quarter of the seeds, the timeouts of clients seem short: they give up or ask again, while the servers notice nothing.
-fn late_answers(source: &FaultSource<'_>, kinds: &[OpenKind], draws: &mut Draws) -> Option<OpenPlannedFault> {
+fn late_answers(source: &FaultSource<'_>, kinds: &[Kind], draws: &mut Draws) -> Option<PlannedFault> {
     let (Timeline { warm_up, chaos, .. }, clients) = (source.timeline, source.participants.clients);
     let max = log_uniform_span(draws, source.storm.timer / 2, source.storm.timer * 4).rounded();
     let (add, rate) =
         (Latency::Uniform { min: Duration::ZERO, max }, Ratio::from_percent(draws.between(5, 30) as u32));
     let delay = Delay { add, rate, from: Target::All, to: Target::Clients(clients) };
-    (draws.below(4) == 0 && clients > 0 && kinds.contains(&OpenKind::Delay)).then(|| {
-        OpenPlannedFault::new(fault_id(OpenKind::Delay, MOST_FAULTS + 1), warm_up, chaos, delay.into())
-    })
+    (draws.below(4) == 0 && clients > 0 && kinds.contains(&Kind::Delay))
+        .then(|| PlannedFault::new(fault_id(Kind::Delay, MOST_FAULTS + 1), warm_up, chaos, delay.into()))
 }

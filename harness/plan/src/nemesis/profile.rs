@@ -4,7 +4,7 @@ use std::fmt;
 
 use serde::{Deserialize, Serialize};
 
-use crate::kind::{Family, OpenKind};
+use crate::kind::{Family, Kind};
 
 /// A named set of kinds of faults.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
@@ -44,22 +44,22 @@ impl Profile {
     ];
 
     /// The kinds of the profile, ordered by number.
-    pub fn kinds(self) -> impl Iterator<Item = OpenKind> {
-        OpenKind::ALL.iter().copied().filter(move |&kind| self.has(kind))
+    pub fn kinds(self) -> impl Iterator<Item = Kind> {
+        Kind::ALL.iter().copied().filter(move |&kind| self.has(kind))
     }
 
-    fn has(self, kind: OpenKind) -> bool {
+    fn has(self, kind: Kind) -> bool {
         let family = kind.family();
         match self {
             _ if kind.is_of_platform() => false,
             Profile::Calm => false,
-            Profile::Network => family == Family::Network || kind == OpenKind::StaleClient,
-            Profile::Process => family == Family::Process || kind == OpenKind::ClientDeath,
+            Profile::Network => family == Family::Network || kind == Kind::StaleClient,
+            Profile::Process => family == Family::Process || kind == Kind::ClientDeath,
             // A node notices lost data when it reads its disk after a crash.
-            Profile::Disk => family == Family::Disk || kind == OpenKind::Crash,
+            Profile::Disk => family == Family::Disk || kind == Kind::Crash,
             // A lease that is too long only matters if its leader is cut off or paused.
-            Profile::Clock => family == Family::Clock || matches!(kind, OpenKind::Pause | OpenKind::Isolate),
-            Profile::Region => family == Family::Region || kind == OpenKind::Partition,
+            Profile::Clock => family == Family::Clock || matches!(kind, Kind::Pause | Kind::Isolate),
+            Profile::Region => family == Family::Region || kind == Kind::Partition,
             Profile::Gray => kind.is_gray(),
             Profile::Everything => true,
         }

@@ -9,15 +9,15 @@ use stormglass_core::time::{Duration, Time};
 use super::{FaultSource, Shape, has_bounds};
 use crate::change::{Change, Changes, DEFAULT_VERSION, DRAWN_VERSION, Version};
 use crate::environment;
-use crate::kind::OpenKind;
+use crate::kind::Kind;
 use crate::random::{self, log_uniform_span};
-use crate::scenario::OpenScenario;
+use crate::scenario::Scenario;
 
 impl FaultSource<'_> {
     /// Adds the version and its restarts in a quarter of the seeds. A scenario with bounds or versions of its own gets none.
-    pub(crate) fn roll_out(&self, scenario: &OpenScenario, mixed: &[DrawnSetting], changes: &mut Changes) {
+    pub(crate) fn roll_out(&self, scenario: &Scenario, mixed: &[DrawnSetting], changes: &mut Changes) {
         let mut draws = random::draws(self.seed, Purpose::Nemesis, "rollout");
-        let may_restart = self.kinds.contains(&OpenKind::RollingRestart) && !has_bounds(scenario);
+        let may_restart = self.kinds.contains(&Kind::RollingRestart) && !has_bounds(scenario);
         if !may_restart || !changes.versions.is_empty() || draws.below(4) > 0 {
             return;
         }

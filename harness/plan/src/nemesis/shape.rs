@@ -7,10 +7,10 @@ use stormglass_core::facts::Facts;
 use stormglass_core::random::{Draws, Purpose, Seed};
 use stormglass_core::time::Duration;
 
-use super::{Intensity, OpenNemesis};
+use super::{Intensity, Nemesis};
 use crate::count::Count;
 use crate::random::{self, log_uniform, log_uniform_span, weighted};
-use crate::scenario::{Members, OpenScenario, Phases};
+use crate::scenario::{Members, Phases, Scenario};
 
 /// How long a storm lasts, and how close together its faults are.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
@@ -78,7 +78,7 @@ impl Storm {
     }
 
     /// The storm of a seed.
-    pub(crate) fn draw(scenario: &OpenScenario, seed: Seed, facts: Facts) -> Storm {
+    pub(crate) fn draw(scenario: &Scenario, seed: Seed, facts: Facts) -> Storm {
         let mut draws = random::draws(seed, Purpose::Nemesis, "shape");
         let (phases, members) = (scenario.phases, scenario.members());
         let spread = Storm::spread(phases, members);
@@ -158,13 +158,7 @@ impl Storm {
         }
     }
 
-    fn lasting(
-        self,
-        nemesis: &OpenNemesis,
-        timers: &[Duration],
-        may_shorten: bool,
-        draws: &mut Draws,
-    ) -> Storm {
+    fn lasting(self, nemesis: &Nemesis, timers: &[Duration], may_shorten: bool, draws: &mut Draws) -> Storm {
         let is_light = nemesis.intensity == Intensity::Light;
         let mut storm = self.clone().dense(timers, may_shorten, draws);
         if is_light || draws.below(2) == 0 {
@@ -188,7 +182,7 @@ impl Storm {
     }
 
     /// Only requests show whether a system has recovered, so a third of the seeds end the default settle phase at the promised time. The run keeps its length.
-    pub(crate) fn test_promise(&mut self, scenario: &OpenScenario, seed: Seed, recovery: Option<Duration>) {
+    pub(crate) fn test_promise(&mut self, scenario: &Scenario, seed: Seed, recovery: Option<Duration>) {
         let Phases { settle, finish, .. } = self.phases;
         let has_faults = scenario.nemesis.is_some() || !scenario.faults.is_empty();
         let is_free = settle == Phases::default().settle && !finish.is_zero() && !has_bounds(scenario);
@@ -227,7 +221,7 @@ impl Storm {
 
 /// Bounds of availability and alerts are written for the phases of the scenario, a light nemesis asks for few faults, and a costly system
 /// has too few seeds to share, unless it is made of programs.
-impl OpenScenario {
+impl Scenario {
     /// Whether the faults of this seed depend on the timers of the nemesis.
     #[doc(hidden)]
     #[must_use]
@@ -247,14 +241,14 @@ impl OpenScenario {
     pub fn drawn_shapes(&self, facts: Facts) -> Vec<Shape> {
         match &self.nemesis {
             None => Vec::new(),
-            Some(OpenNemesis { shapes: Some(shapes), .. }) => shapes.clone(),
+            Some(Nemesis { shapes: Some(shapes), .. }) => shapes.clone(),
             _ if has_bounds(self) || facts.is_costly && !facts.has_operating_system => vec![Shape::Spread],
             // A script decides how long its storms last.
-            Some(OpenNemesis { intensity: Intensity::Light, .. }) if self.script.is_some() => {
+            Some(Nemesis { intensity: Intensity::Light, .. }) if self.script.is_some() => {
                 vec![Shape::Spread]
             }
             _ if self.script.is_some() => vec![Shape::Spread, Shape::Dense],
-            Some(OpenNemesis { intensity: Intensity::Light, .. }) => {
+            Some(Nemesis { intensity: Intensity::Light, .. }) => {
                 vec![Shape::Spread, Shape::Long, Shape::Lasting]
             }
             _ => vec![Shape::Spread, Shape::Dense, Shape::Long, Shape::Lasting, Shape::Narrow],
@@ -268,6 +262,6 @@ pub(super) fn can_follow(chaos: Duration, timer: Duration) -> bool {
     (chaos / FINEST..=chaos * STRETCH_MAX / TIMERS_PER_STORM).contains(&timer)
 }
 
-pub(crate) const fn has_bounds(scenario: &OpenScenario) -> bool {
+pub(crate) const fn has_bounds(scenario: &Scenario) -> bool {
     scenario.availability.is_some() || scenario.alerts.is_some()
 }

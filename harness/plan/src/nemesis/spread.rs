@@ -10,13 +10,13 @@ use stormglass_core::time::Duration;
 use super::follow_up::follow_up;
 use super::late_messages::late_messages;
 use super::targets::adapt_targets;
-use super::{FAULTS_MAX, FaultSource, Intensity, OpenNemesis, Profile, fault_id};
+use super::{FAULTS_MAX, FaultSource, Intensity, Nemesis, Profile, fault_id};
 use crate::fault::Strength;
-use crate::kind::OpenKind;
-use crate::plan::{OpenPlannedFault, Timeline};
+use crate::kind::Kind;
+use crate::plan::{PlannedFault, Timeline};
 use crate::random;
 
-pub(super) fn draw(source: &FaultSource<'_>, kinds: &[OpenKind]) -> Vec<OpenPlannedFault> {
+pub(super) fn draw(source: &FaultSource<'_>, kinds: &[Kind]) -> Vec<PlannedFault> {
     let FaultSource { nemesis, seed, ref timeline, .. } = *source;
     let mut faults = Vec::new();
     for kind in draw_kinds(nemesis, kinds, seed) {
@@ -27,16 +27,16 @@ pub(super) fn draw(source: &FaultSource<'_>, kinds: &[OpenKind]) -> Vec<OpenPlan
 }
 
 /// About half of the kinds, and at least one. The profile `everything` is so large that a sixth is enough.
-fn draw_kinds(nemesis: &OpenNemesis, kinds: &[OpenKind], seed: Seed) -> Vec<OpenKind> {
+fn draw_kinds(nemesis: &Nemesis, kinds: &[Kind], seed: Seed) -> Vec<Kind> {
     let share = match (&nemesis.faults, nemesis.profile) {
         (None, Profile::Everything) => u64::MAX / 6,
         _ => u64::MAX / 2,
     };
     let mut kinds = kinds.to_vec();
-    let number = |kind: OpenKind| random::draws(seed, Purpose::Nemesis, kind.name()).next();
+    let number = |kind: Kind| random::draws(seed, Purpose::Nemesis, kind.name()).next();
     let fallback = kinds.iter().copied().min_by_key(|&kind| number(kind));
     // Only this kind finds races, and it does little harm.
-    kinds.retain(|&kind| number(kind) < if kind == OpenKind::Preempt { u64::MAX / 2 } else { share });
+    kinds.retain(|&kind| number(kind) < if kind == Kind::Preempt { u64::MAX / 2 } else { share });
     if kinds.is_empty() {
         kinds.extend(fallback);
     }
@@ -45,7 +45,7 @@ fn draw_kinds(nemesis: &OpenNemesis, kinds: &[OpenKind], seed: Seed) -> Vec<Open
 
 /// How the faults of one kind are drawn in one run.
 struct FaultSchedule<'t> {
-    kind: OpenKind,
+    kind: Kind,
     seed: Seed,
     timeline: &'t Timeline,
     /// The mean time between two faults.
@@ -54,7 +54,7 @@ struct FaultSchedule<'t> {
 }
 
 impl<'t> FaultSchedule<'t> {
-    fn draw(nemesis: &OpenNemesis, seed: Seed, kind: OpenKind, timeline: &'t Timeline) -> FaultSchedule<'t> {
+    fn draw(nemesis: &Nemesis, seed: Seed, kind: Kind, timeline: &'t Timeline) -> FaultSchedule<'t> {
         let cause = random::cause(seed, Purpose::Nemesis, kind.name());
         let mut draws = Draws::new(cause.child(0), Purpose::Nemesis);
         let span = timeline.heal.since(timeline.warm_up);
@@ -72,7 +72,7 @@ impl<'t> FaultSchedule<'t> {
         }
     }
 
-    fn add_faults(&self, source: &FaultSource<'_>, faults: &mut Vec<OpenPlannedFault>) {
+    fn add_faults(&self, source: &FaultSource<'_>, faults: &mut Vec<PlannedFault>) {
         let (cx, participants) = (source.context(self.strength), source.participants);
         let Timeline { warm_up, heal, .. } = *self.timeline;
         let span = heal.since(warm_up);
@@ -93,7 +93,7 @@ impl<'t> FaultSchedule<'t> {
             let mut inject = self.kind.draw(&cx, &mut draws);
             adapt_targets(&mut inject, participants, &mut draws);
             let id = fault_id(self.kind, number);
-            let planned = OpenPlannedFault::new(id, at, until, inject);
+            let planned = PlannedFault::new(id, at, until, inject);
             faults.extend(follow_up(&planned, cause.child(number), self.timeline));
             faults.push(planned);
             from = until;
@@ -131,11 +131,11 @@ pub(super) mod tests {
     }
 
     fn draw_faults(
-        nemesis: &OpenNemesis,
+        nemesis: &Nemesis,
         seed: Seed,
         timeline: &Timeline,
         participants: Participants,
-    ) -> Vec<OpenPlannedFault> {
+    ) -> Vec<PlannedFault> {
         let storm = &Storm::spread(Phases::default(), Members::default());
         FaultSource {
             kinds: &nemesis.kinds_for(&participants),
@@ -150,15 +150,12 @@ pub(super) mod tests {
     }
 
     /// The most common kinds of faults.
-    fn common() -> OpenNemesis {
-        OpenNemesis {
-            faults: Some(OpenKind::ALL.iter().copied().take(11).collect()),
-            ..OpenNemesis::default()
-        }
+    fn common() -> Nemesis {
+        Nemesis { faults: Some(Kind::ALL.iter().copied().take(11).collect()), ..Nemesis::default() }
     }
 
     /// The drawn faults of a seed without [`late_messages`].
-    pub(in crate::nemesis) fn drawn(nemesis: &OpenNemesis, seed: u64) -> Vec<OpenPlannedFault> {
+    pub(in crate::nemesis) fn drawn(nemesis: &Nemesis, seed: u64) -> Vec<PlannedFault> {
         let mut faults = draw_faults(nemesis, Seed(seed), &Phases::default().timeline(), participants());
         faults.retain(|fault| fault.id != late_messages::ID);
         faults
@@ -169,12 +166,12 @@ pub(super) mod tests {
     fn every_seed_draws_about_half_of_the_kinds() {
         let nemesis = common();
         let timeline = Phases::default().timeline();
-        let mut seeds_with = vec![0; OpenKind::ALL.len() + 1];
+        let mut seeds_with = vec![0; Kind::ALL.len() + 1];
         for seed in 0..2_000 {
             let faults = drawn(&nemesis, seed);
             assert!(!faults.is_empty(), "seed {seed} has no faults");
             assert!(faults.is_sorted_by_key(|fault| fault.at));
-            for &kind in OpenKind::ALL {
+            for &kind in Kind::ALL {
                 let has = faults.iter().any(|fault| fault.inject.kind() == kind);
                 seeds_with[kind as usize] += usize::from(has);
             }
@@ -195,14 +192,14 @@ pub(super) mod tests {
         let features = Features { wire: true, regions: true, clients: true };
         let participants = Participants { features, ..participants() };
         for profile in Profile::ALL {
-            let nemesis = OpenNemesis { profile, ..OpenNemesis::default() };
+            let nemesis = Nemesis { profile, ..Nemesis::default() };
             let mut drawn = std::collections::BTreeMap::new();
             for seed in 0..10_000 {
                 for fault in draw_faults(&nemesis, Seed(seed), &Phases::default().timeline(), participants) {
                     *drawn.entry(fault.inject.kind()).or_insert(0u64) += 1;
                 }
             }
-            let kinds: Vec<OpenKind> =
+            let kinds: Vec<Kind> =
                 profile.kinds().filter(|kind| kind.unfit(participants.facts).is_none()).collect();
             assert_eq!(drawn.keys().copied().collect::<Vec<_>>(), kinds, "{profile}");
             assert!(drawn.values().all(|&faults| faults >= 5_000), "{profile}: {drawn:?}");
@@ -213,11 +210,11 @@ pub(super) mod tests {
     #[test]
     fn removing_a_kind_does_not_change_faults_of_other_kinds() {
         let all = common();
-        for removed in [OpenKind::Partition, OpenKind::Crash, OpenKind::ClockDrift] {
+        for removed in [Kind::Partition, Kind::Crash, Kind::ClockDrift] {
             let mut kinds = all.kinds(participants().features);
             kinds.retain(|&kind| kind != removed);
             kinds.reverse();
-            let fewer = OpenNemesis { faults: Some(kinds), ..all.clone() };
+            let fewer = Nemesis { faults: Some(kinds), ..all.clone() };
             for seed in 0..200 {
                 let mut expected = drawn(&all, seed);
                 expected.retain(|fault| fault.inject.kind() != removed);
@@ -232,7 +229,7 @@ pub(super) mod tests {
     #[test]
     fn intensity_sets_the_number_of_simultaneous_faults() {
         let simultaneous = |intensity| {
-            let nemesis = OpenNemesis { intensity, ..common() };
+            let nemesis = Nemesis { intensity, ..common() };
             let lengths = (0..500).flat_map(|seed| drawn(&nemesis, seed));
             let total: f64 = lengths.map(|fault| fault.until.since(fault.at).as_secs_f64()).sum();
             total / (500.0 * 22.0)

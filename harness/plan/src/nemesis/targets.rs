@@ -6,10 +6,10 @@
 use stormglass_core::random::Draws;
 
 use super::Participants;
-use crate::fault::{OpenFault, Target};
+use crate::fault::{Fault, Target};
 
 /// Replaces targets that the system does not have, and sometimes targets regions.
-pub(super) fn adapt_targets(fault: &mut OpenFault, participants: Participants, draws: &mut Draws) {
+pub(super) fn adapt_targets(fault: &mut Fault, participants: Participants, draws: &mut Draws) {
     // Faults that destroy data affect one copy at a time.
     let regional = participants.features.regions && participants.leaders && !fault.kind().destroys();
     for target in fault.targets_mut() {

@@ -6,9 +6,9 @@ use toml::{Table, Value};
 
 use super::shape::can_follow;
 use crate::modes::merge;
-use crate::scenario::OpenScenario;
+use crate::scenario::Scenario;
 
-impl OpenScenario {
+impl Scenario {
     /// If the nemesis has no timers, gives it all durations among the settings of the scenario and its modes, and among these defaults
     /// of the other settings. `is_unused` gets the path of each setting, such as `raft.client-deadline`.
     pub fn follow_timers_of(&mut self, defaults: &Table, is_unused: &dyn Fn(&str) -> bool) {

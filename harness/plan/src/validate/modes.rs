@@ -1,9 +1,9 @@
 //! Checks the modes of a scenario.
 
 use crate::problem::Problem;
-use crate::scenario::OpenScenario;
+use crate::scenario::Scenario;
 
-impl OpenScenario {
+impl Scenario {
     /// Places a problem of a fault or change that follows those of the scenario in the mode at `path`. `None` for all other problems.
     #[doc(hidden)]
     #[must_use]

@@ -9,13 +9,13 @@ use super::network_and_disk::{check_atomic_write, check_latency, check_network};
 use super::references::spares_clients;
 use super::size::{too_many_clients, too_many_nodes};
 use crate::fault::Target;
-use crate::plan::{Disks, Network, OpenPlan, OpenPlannedFault, Timeline};
+use crate::plan::{Disks, Network, Plan, PlannedFault, Timeline};
 use crate::problem::Problem;
 
 /// More problems than this are not reported.
 const PROBLEMS_MAX: usize = 20;
 
-impl OpenPlan {
+impl Plan {
     /// Everything that is wrong with the plan, up to 20 problems: operations of absent clients, times out of order, faults on absent nodes. A
     /// drawn plan has none.
     #[must_use]
@@ -140,7 +140,7 @@ impl OpenPlan {
         }
     }
 
-    fn check_fault_times(&self, path: &str, fault: &OpenPlannedFault, problems: &mut Vec<Problem>) {
+    fn check_fault_times(&self, path: &str, fault: &PlannedFault, problems: &mut Vec<Problem>) {
         let heal = self.timeline.heal;
         if fault.until < fault.at {
             problems.push(
@@ -158,7 +158,7 @@ impl OpenPlan {
         }
     }
 
-    pub(super) fn check_targets(&self, path: &str, fault: &OpenPlannedFault, problems: &mut Vec<Problem>) {
+    pub(super) fn check_targets(&self, path: &str, fault: &PlannedFault, problems: &mut Vec<Problem>) {
         for (field, target) in fault.inject.fields() {
             let path = format!("{path}.{field}");
             for client in target.listed_clients() {

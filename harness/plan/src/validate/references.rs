@@ -3,13 +3,13 @@
 use stormglass_core::id::Address;
 
 use crate::count::Count;
-use crate::fault::{OpenFault, Target};
+use crate::fault::{Fault, Target};
 use crate::kind::Family;
 use crate::problem::Problem;
-use crate::scenario::{Ids, Members, OpenScenario};
+use crate::scenario::{Ids, Members, Scenario};
 use crate::topology::Topology;
 
-impl OpenScenario {
+impl Scenario {
     /// Checks the topology, whether the cluster has as many members as the regions, and whether faults name existing regions.
     pub(super) fn check_topology(&self, problems: &mut Vec<Problem>) {
         if let Some(outages) = self.outages {
@@ -68,7 +68,7 @@ impl OpenScenario {
         }
     }
 
-    pub(super) fn check_targets(&self, path: &str, fault: &OpenFault, problems: &mut Vec<Problem>) {
+    pub(super) fn check_targets(&self, path: &str, fault: &Fault, problems: &mut Vec<Problem>) {
         for (field, target) in fault.fields() {
             let path = format!("{path}.{}.{field}", fault.name());
             for client in target.listed_clients() {
@@ -149,7 +149,7 @@ impl OpenScenario {
 }
 
 /// The problem that this fault cannot target clients.
-pub(super) fn spares_clients(path: &str, fault: &OpenFault) -> Option<Problem> {
+pub(super) fn spares_clients(path: &str, fault: &Fault) -> Option<Problem> {
     (!fault.kind().reaches_clients()).then(|| {
         Problem::new(path, format!("{} cannot target clients", fault.name()))
             .expected("nodes")
@@ -168,7 +168,7 @@ pub fn other_than_regions(path: &str, total: u32, count: Count) -> Option<Proble
 }
 
 /// Checks that the regions and zones of a fault exist.
-fn check_regions(path: &str, fault: &OpenFault, topology: &Topology, problems: &mut Vec<Problem>) {
+fn check_regions(path: &str, fault: &Fault, topology: &Topology, problems: &mut Vec<Problem>) {
     let regions: Vec<&str> = topology.regions.iter().map(|region| &region.name[..]).collect();
     let zones: Vec<String> = topology.places().into_iter().map(|place| topology.zone_name(place)).collect();
     let zones: Vec<&str> = zones.iter().map(|zone| &zone[..]).collect();

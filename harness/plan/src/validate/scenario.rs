@@ -6,11 +6,11 @@ use super::network_and_disk::{check_atomic_write, check_latency, check_network};
 use super::size::RUN_MAX;
 use crate::count::Count;
 use crate::fault::Target;
-use crate::kind::{Family, OpenKind};
+use crate::kind::{Family, Kind};
 use crate::nemesis::{self, ClockBounds, Profile};
 use crate::plan::Timeline;
 use crate::problem::Problem;
-use crate::scenario::{Expect, OpenScenario, OpenTimedFault};
+use crate::scenario::{Expect, Scenario, TimedFault};
 use crate::workload::Workload;
 
 /// Numbers in TOML files are smaller than 2⁶³.
@@ -18,7 +18,7 @@ const KEYS_MAX: u64 = 1 << 62;
 /// Each lock has a record on disk. Its offset must not overflow.
 const LOCKS_MAX: u64 = 1 << 32;
 
-impl OpenScenario {
+impl Scenario {
     /// Everything that is wrong with the scenario: contradictory times, absent nodes, values out of range. `params`, `bug` and `checks` depend on the
     /// system and are not checked here.
     #[must_use]
@@ -182,7 +182,7 @@ impl OpenScenario {
 
     fn check_corrupt(&self, problems: &mut Vec<Problem>) {
         for (index, fault) in self.faults.iter().enumerate() {
-            if fault.inject.unlimited().kind() == OpenKind::Corrupt && !self.wire {
+            if fault.inject.unlimited().kind() == Kind::Corrupt && !self.wire {
                 problems.push(
                     Problem::new(format!("fault[{index}].inject"), "`corrupt` needs encoded messages")
                         .expected("`wire = true` at the top of the file"),
@@ -198,7 +198,7 @@ impl OpenScenario {
             for (earlier, other) in self.faults[..index].iter().enumerate() {
                 let targets = fault.inject.targets();
                 // Two faults for different ports or messages can overlap, and so can those that wait for different events.
-                let is_other = fault.inject.kind() == OpenKind::Only && fault.inject != other.inject
+                let is_other = fault.inject.kind() == Kind::Only && fault.inject != other.inject
                     || fault.after != other.after;
                 if is_other || fault.inject.kind() != other.inject.kind() || targets != other.inject.targets()
                 {
@@ -297,8 +297,8 @@ fn empty_range(path: &str, Count { min, max }: Count) -> Option<Problem> {
 }
 
 /// Whether both faults are active at some time.
-fn overlap(one: &OpenTimedFault, other: &OpenTimedFault, heal: Time) -> bool {
-    let end = |fault: &OpenTimedFault, at| nemesis::end_of(at, fault.lasts, fault.inject.kind(), heal);
+fn overlap(one: &TimedFault, other: &TimedFault, heal: Time) -> bool {
+    let end = |fault: &TimedFault, at| nemesis::end_of(at, fault.lasts, fault.inject.kind(), heal);
     let (mut ones, mut others) = (one.begins().peekable(), other.begins().peekable());
     while let (Some(&at), Some(&other_at)) = (ones.peek(), others.peek()) {
         // The times are ordered. If one has ended before the other begins, it cannot overlap with later ones either.
@@ -314,7 +314,7 @@ fn overlap(one: &OpenTimedFault, other: &OpenTimedFault, heal: Time) -> bool {
 }
 
 /// A timed fault begins in the chaos or idle phase, and ends by the end of the idle phase.
-fn check_times(path: &str, fault: &OpenTimedFault, timeline: &Timeline, problems: &mut Vec<Problem>) {
+fn check_times(path: &str, fault: &TimedFault, timeline: &Timeline, problems: &mut Vec<Problem>) {
     let Timeline { warm_up, heal, .. } = *timeline;
     if fault.at < warm_up {
         problems.push(

@@ -4,18 +4,18 @@ use stormglass_core::facts::Facts;
 use stormglass_core::time::{Duration, Time};
 
 use super::triggers::of_trigger;
-use crate::fault::{OpenFault, Target};
+use crate::fault::{Fault, Target};
 use crate::internal::script::host_of;
-use crate::kind::{Family, OpenKind};
-use crate::plan::{OpenPlan, OpenPlannedFault};
+use crate::kind::{Family, Kind};
+use crate::plan::{Plan, PlannedFault};
 use crate::problem::Problem;
-use crate::scenario::OpenScenario;
+use crate::scenario::Scenario;
 use crate::trigger::{NodeEvent, Trigger};
 
 const SHORTEST_STORM: Duration = Duration::from_millis(10);
 const LONGEST: Duration = Duration::from_secs(86_400);
 
-impl OpenScenario {
+impl Scenario {
     pub(super) fn check_script(&self, problems: &mut Vec<Problem>) {
         let Some(script) = &self.script else { return };
         if !(SHORTEST_STORM..=LONGEST).contains(&script.limit) {
@@ -45,7 +45,7 @@ impl OpenScenario {
     }
 }
 
-impl OpenPlan {
+impl Plan {
     pub(super) fn check_script(&self, problems: &mut Vec<Problem>) {
         let Some(script) = &self.script else { return };
         if script.storm < SHORTEST_STORM {
@@ -69,13 +69,13 @@ impl OpenPlan {
 ///
 /// # Errors
 /// The first thing that is wrong with it.
-pub fn check_fault(plan: &OpenPlan, facts: Facts, fault: &OpenFault) -> Result<(), Problem> {
+pub fn check_fault(plan: &Plan, facts: Facts, fault: &Fault) -> Result<(), Problem> {
     let (name, kind) = (fault.name(), fault.unlimited().kind());
     let mut problems = Vec::from_iter(of_load(name, kind));
     problems.extend(
         fault.unfit(facts).map(|why| Problem::new(name, format!("the system cannot have it: {why}"))),
     );
-    if kind == OpenKind::Corrupt && !plan.wire {
+    if kind == Kind::Corrupt && !plan.wire {
         problems
             .push(Problem::new(name, "only encoded messages can be corrupted, which needs `wire = true`"));
     }
@@ -90,7 +90,7 @@ pub fn check_fault(plan: &OpenPlan, facts: Facts, fault: &OpenFault) -> Result<(
         problems.push(Problem::new(name, "only faults of the network can target the script"));
     }
     fault.check("inject", &mut problems);
-    plan.check_targets(name, &OpenPlannedFault::new(0, Time::ZERO, Time::ZERO, fault.clone()), &mut problems);
+    plan.check_targets(name, &PlannedFault::new(0, Time::ZERO, Time::ZERO, fault.clone()), &mut problems);
     problems.into_iter().next().map_or(Ok(()), Err)
 }
 
@@ -105,8 +105,8 @@ pub fn check_point(facts: Facts, trigger: &Trigger) -> Result<(), Problem> {
     }
 }
 
-fn of_load(path: &str, kind: OpenKind) -> Option<Problem> {
-    matches!(kind, OpenKind::Surge | OpenKind::HotKey).then(|| {
+fn of_load(path: &str, kind: Kind) -> Option<Problem> {
+    matches!(kind, Kind::Surge | Kind::HotKey).then(|| {
         Problem::new(
             path,
             format!("a script cannot begin a {kind}, because operations are drawn before the run"),

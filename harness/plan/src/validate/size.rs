@@ -4,10 +4,10 @@ use std::fmt;
 
 use stormglass_core::time::{Duration, Time};
 
-use crate::fault::{OpenFault, Surge};
-use crate::plan::OpenPlan;
+use crate::fault::{Fault, Surge};
+use crate::plan::Plan;
 use crate::problem::Problem;
-use crate::scenario::OpenScenario;
+use crate::scenario::Scenario;
 use crate::workload::Workload;
 
 /// All phases together are shorter than this, so that no sum of times overflows.
@@ -24,7 +24,7 @@ const TIMED_FAULTS_MAX: u64 = 100_000;
 const LINK_BYTES: u128 = 80;
 const OPERATION_BYTES: u128 = 350;
 
-impl OpenScenario {
+impl Scenario {
     /// The problem if one run of this valid scenario needs more than `memory` bytes. The need is an estimate, from the numbers of
     /// nodes and operations.
     #[must_use]
@@ -101,7 +101,7 @@ impl OpenScenario {
         problems.extend(too_many_operations(&format!("workload.{name}.rate"), operations));
         let heal = self.phases.timeline().heal;
         for (index, fault) in self.faults.iter().enumerate() {
-            let OpenFault::Surge(Surge { factor }) = fault.inject else { continue };
+            let Fault::Surge(Surge { factor }) = fault.inject else { continue };
             let lasts = fault.lasts.unwrap_or_else(|| Time::max(heal, fault.at).since(fault.at));
             let times = fault.repeat.map_or(1, |repeat| repeat.times);
             let more =
@@ -112,8 +112,8 @@ impl OpenScenario {
     }
 }
 
-impl OpenPlan {
-    /// As [`OpenScenario::exceeds_memory`].
+impl Plan {
+    /// As [`Scenario::exceeds_memory`].
     #[must_use]
     pub fn exceeds_memory(&self, memory: u64) -> Option<Problem> {
         let (nodes, operations) = (self.cluster.nodes().len() as u128, self.operations.len() as u128);

@@ -2,14 +2,13 @@
 
 use stormglass_core::id::Address;
 
-use crate::fault::OpenFault;
-use crate::fault::TargetNode;
-use crate::plan::OpenPlan;
+use crate::fault::{Fault, TargetNode};
+use crate::plan::Plan;
 use crate::problem::Problem;
-use crate::scenario::OpenScenario;
+use crate::scenario::Scenario;
 use crate::trigger::{NodeEvent, Stage, Trigger};
 
-impl OpenScenario {
+impl Scenario {
     pub(super) fn check_triggers(&self, problems: &mut Vec<Problem>) {
         let names = Vec::from_iter(self.faults.iter().filter_map(|it| it.after.as_ref()?.node_name()));
         for (index, fault) in self.faults.iter().enumerate() {
@@ -19,7 +18,7 @@ impl OpenScenario {
     }
 }
 
-impl OpenPlan {
+impl Plan {
     pub(super) fn check_triggers(&self, problems: &mut Vec<Problem>) {
         let given = self.triggers().filter_map(Trigger::node_name);
         let names = Vec::from_iter(given.chain(self.names.keys().map(String::as_str)));
@@ -63,12 +62,7 @@ fn inside(list: &str, index: usize, problem: Problem) -> Problem {
     Problem { path: format!("{list}[{index}].{}", problem.path), ..problem }
 }
 
-fn of_fault(
-    fault: &OpenFault,
-    after: Option<&Trigger>,
-    names: &[&str],
-    plan: Option<&OpenPlan>,
-) -> Option<Problem> {
+fn of_fault(fault: &Fault, after: Option<&Trigger>, names: &[&str], plan: Option<&Plan>) -> Option<Problem> {
     for (field, target) in fault.fields() {
         for node in target.listed().iter().cloned() {
             if let TargetNode::Named(name) = node
@@ -82,7 +76,7 @@ fn of_fault(
             }
         }
     }
-    if after.is_some() && matches!(fault, OpenFault::Surge(_) | OpenFault::HotKey(_)) {
+    if after.is_some() && matches!(fault, Fault::Surge(_) | Fault::HotKey(_)) {
         let what = format!("{} cannot wait, because its operations have fixed times", fault.name());
         return Some(Problem::new("after", what).help("remove `after`"));
     }
@@ -90,7 +84,7 @@ fn of_fault(
 }
 
 /// Only a plan has ids.
-pub(super) fn of_trigger(trigger: &Trigger, plan: Option<&OpenPlan>) -> Option<Problem> {
+pub(super) fn of_trigger(trigger: &Trigger, plan: Option<&Plan>) -> Option<Problem> {
     let (variant, id_key) = match trigger {
         Trigger::Answer { .. } => ("answer", "operation"),
         Trigger::Event { .. } => ("event", "since"),

@@ -4,7 +4,7 @@ use stormglass_core::evidence::Topic;
 use stormglass_core::figure::Unit;
 use stormglass_explore::internal::FAILOVER;
 use stormglass_plan::effect::Effect;
-use stormglass_plan::kind::{Family, Kind, OpenKind};
+use stormglass_plan::kind::{Family, Kind};
 use stormglass_plan::outages::Outages;
 use stormglass_plan::scenario::Scenario;
 
@@ -66,7 +66,7 @@ pub(super) fn add_effects(claims: &mut Claims, scenario: &Scenario, tally: &Tall
     for (&kind, &(faults, effect)) in &tally.effects {
         // Every storm draws it, although many programs have one thread.
         let is_unasked =
-            kind == OpenKind::Preempt && scenario.nemesis.as_ref().is_some_and(|it| it.faults.is_none());
+            kind == Kind::Preempt && scenario.nemesis.as_ref().is_some_and(|it| it.faults.is_none());
         let mut doubt = |sentence| claims.push(Topic::Fault, kind.name()).doubt(Weight::Notable, sentence);
         // A script has its own warning for each of its faults.
         if effect.is_none() && !is_unasked && !has_script {
@@ -149,7 +149,7 @@ pub(crate) fn never_happened(tally: &Tally, of: &str) -> Option<String> {
     let is_mild = |it: &Effect| it.dropped + it.downs + it.bytes + it.syncs + it.accesses == 0;
     let are_mild = effects.values().all(|(_, effect)| is_mild(effect));
     let (kind, _) = effects.iter().filter(|(_, (_, effect))| effect.is_none()).find(|(kind, _)| {
-        matches!(kind, OpenKind::Crash | OpenKind::CrashAtPoint | OpenKind::CrashInRecovery)
+        matches!(kind, Kind::Crash | Kind::CrashAtPoint | Kind::CrashInRecovery)
             || are_mild && matches!(kind.family(), Family::Process | Family::Disk)
     })?;
     Some(format!("the {kind} of this {of} never had an effect"))

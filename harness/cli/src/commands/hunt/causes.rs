@@ -21,7 +21,7 @@ use stormglass_explore::shrink::{Effort, EndReason, Options};
 use stormglass_explore::{Case, Report, audited};
 use stormglass_plan::diagnosis::{Diagnosis, Needs};
 use stormglass_plan::hazard::Hazard;
-use stormglass_plan::kind::{Family, OpenKind};
+use stormglass_plan::kind::{Family, Kind};
 use stormglass_plan::scenario::Expect;
 use stormglass_report::{Failure, failure_page};
 
@@ -133,13 +133,13 @@ fn unusual(needs: &Needs) -> BTreeSet<Hazard> {
 }
 
 fn sorts(report: &Report) -> BTreeSet<String> {
-    let sort = |kind: &OpenKind| match (kind, kind.family()) {
-        (OpenKind::Preempt, _) => "preemption",
-        (OpenKind::ShortIo, _) => "short calls",
-        (OpenKind::BadLookups, _) => "bad lookups",
-        (OpenKind::Pause | OpenKind::Slow, _) => "a slow node",
-        (OpenKind::SlowDisk | OpenKind::StallDisk | OpenKind::ReorderSyncs, _) => "a slow disk",
-        (OpenKind::RegionOutage | OpenKind::ZoneOutage, _) | (_, Family::Process) => "a crash",
+    let sort = |kind: &Kind| match (kind, kind.family()) {
+        (Kind::Preempt, _) => "preemption",
+        (Kind::ShortIo, _) => "short calls",
+        (Kind::BadLookups, _) => "bad lookups",
+        (Kind::Pause | Kind::Slow, _) => "a slow node",
+        (Kind::SlowDisk | Kind::StallDisk | Kind::ReorderSyncs, _) => "a slow disk",
+        (Kind::RegionOutage | Kind::ZoneOutage, _) | (_, Family::Process) => "a crash",
         (_, Family::Disk) => "a bad disk",
         (_, Family::Network | Family::Region) => "a bad network",
         (_, Family::Clock) => "a wrong clock",

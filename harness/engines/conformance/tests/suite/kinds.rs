@@ -4,10 +4,10 @@ use stormglass_conformance::engines::EngineId;
 use stormglass_conformance::suite::{Row, RowSubject, run};
 use stormglass_conformance::table::table;
 use stormglass_core::facts::Facts;
-use stormglass_plan::kind::OpenKind;
+use stormglass_plan::kind::Kind;
 
 fn rows(engines: &[EngineId]) -> Vec<Row> {
-    let kinds = OpenKind::ALL.iter().filter(|kind| kind.unfit(Facts::default()).is_none());
+    let kinds = Kind::ALL.iter().filter(|kind| kind.unfit(Facts::default()).is_none());
     let kinds: Vec<RowSubject> = kinds.map(|&kind| RowSubject::Fault(kind)).collect();
     assert_eq!(kinds.len(), 43);
     let rows = run(&kinds, engines, 0, |_| ());

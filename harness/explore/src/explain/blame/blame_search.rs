@@ -6,7 +6,7 @@ use stormglass_core::numbered::sort_by_key;
 use stormglass_core::time::Time;
 use stormglass_core::trace::{Kind, Record};
 use stormglass_plan::engine::Tracing;
-use stormglass_plan::plan::{OpenPlan, OpenPlannedFault};
+use stormglass_plan::plan::{Plan, PlannedFault};
 
 use super::bisection::{Bisection, first_certain};
 use super::fork_pool::{ForkPool, with_fork_pool};
@@ -154,7 +154,7 @@ impl<'i> BlameSearch<'i> {
     }
 }
 
-pub(super) fn describe(fault: &OpenPlannedFault) -> String {
+pub(super) fn describe(fault: &PlannedFault) -> String {
     match &fault.after {
         Some(trigger) => format!("{} {trigger}", fault.inject),
         None => format!("{} at {}", fault.inject, fault.at),
@@ -260,7 +260,7 @@ impl ActiveSearch<'_> {
     }
 
     fn without_fault(&self, index: usize) -> Option<FaultImpact> {
-        let mut plan = OpenPlan::clone(&self.search.trial.plan);
+        let mut plan = Plan::clone(&self.search.trial.plan);
         let removed = plan.faults.remove(index);
         let trial = self.search.trial.with_plan(Arc::new(plan)).expect("the settings are the same");
         let passes: Passes<'_> = &|from, to, max_passes| {

@@ -12,7 +12,7 @@ use std::sync::atomic::Ordering;
 use stormglass_core::numbered::sort_by_key;
 use stormglass_core::time::Time;
 use stormglass_core::trace::Record;
-use stormglass_plan::plan::OpenPlan;
+use stormglass_plan::plan::Plan;
 
 use super::blame_search::{describe, importance};
 use super::{Blame, Decided, FailureRate, FaultImpact, ForkMode, Forks, Moment};
@@ -102,7 +102,7 @@ impl<'b> CostlyBlame<'b> {
     fn test_faults(&mut self) -> Vec<FaultImpact> {
         let (mut tested, reserve) = (Vec::new(), self.left / 2);
         while tested.len() < self.trial.plan.faults.len() && self.left > reserve {
-            let mut plan = OpenPlan::clone(&self.trial.plan);
+            let mut plan = Plan::clone(&self.trial.plan);
             let removed = plan.faults.remove(tested.len());
             let trial = self.trial.with_plan(Arc::new(plan)).expect("the settings are the same");
             let mut without = FailureRate { after: Time::ZERO, fails: 0, runs: self.forks.min };

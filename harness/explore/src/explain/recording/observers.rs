@@ -3,7 +3,7 @@
 use stormglass_core::id::Address;
 use stormglass_core::sorted::SortedSet;
 use stormglass_core::trace::Record;
-use stormglass_plan::plan::OpenPlan;
+use stormglass_plan::plan::Plan;
 use stormglass_plan::probe::{LiveRun, Observed};
 
 use super::Span;
@@ -20,7 +20,7 @@ pub(super) struct Overview {
 }
 
 impl Overview {
-    pub(super) fn new(plan: &OpenPlan) -> Overview {
+    pub(super) fn new(plan: &Plan) -> Overview {
         Overview {
             records: Vec::new(),
             readings: Readings::new(plan),

@@ -5,7 +5,7 @@ use stormglass_core::id::{Address, NodeId};
 use stormglass_core::sorted::SortedMap;
 use stormglass_core::time::{Duration, Time};
 use stormglass_core::trace::{Kind, Record};
-use stormglass_plan::plan::OpenPlan;
+use stormglass_plan::plan::Plan;
 use stormglass_plan::probe::LiveRun;
 
 use super::{ClockReading, RoleChange};
@@ -26,7 +26,7 @@ pub(super) struct Readings {
 }
 
 impl Readings {
-    pub(super) fn new(plan: &OpenPlan) -> Readings {
+    pub(super) fn new(plan: &Plan) -> Readings {
         Readings {
             role_changes: Vec::new(),
             clocks: Vec::new(),

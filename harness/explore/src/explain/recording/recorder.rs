@@ -6,7 +6,7 @@ use stormglass_core::id::Address;
 use stormglass_core::sorted::SortedSet;
 use stormglass_core::time::{Duration, Time};
 use stormglass_core::trace::{Kind, Logs, Record, Trace};
-use stormglass_plan::plan::OpenPlan;
+use stormglass_plan::plan::Plan;
 use stormglass_subject::Simulation;
 
 use super::excerpts::abridge;
@@ -24,7 +24,7 @@ const MAX_RECORD_BYTES: usize = 64_000_000;
 
 /// Records a run while it happens.
 pub(super) struct Recorder<'s> {
-    plan: &'s OpenPlan,
+    plan: &'s Plan,
     tidier: Tidier,
     records: Vec<Record>,
     record_bytes: usize,
@@ -37,7 +37,7 @@ pub(super) struct Recorder<'s> {
 impl<'s> Recorder<'s> {
     /// `messages` is [`Messages::All`] if the whole run is recorded.
     pub(super) fn new(
-        plan: &'s OpenPlan,
+        plan: &'s Plan,
         messages: Messages,
         snapshots: Snapshots,
         tidier: Tidier,

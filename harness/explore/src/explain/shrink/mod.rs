@@ -20,7 +20,7 @@
 //! pass each candidate. The first failing candidate in order wins, however many run at once, and work is counted in that order. From outside, the search can only be
 //! stopped by a flag, and then the result says so. Blame counts its forks in the same way.
 //!
-//! **Candidates continue copies of the best run.** A run can continue with another plan that has agreed with its own so far (`OpenPlan::agrees_until`), and the result equals a run of that plan from
+//! **Candidates continue copies of the best run.** A run can continue with another plan that has agreed with its own so far (`Plan::agrees_until`), and the result equals a run of that plan from
 //! the start. Such a candidate counts as a whole run, so copies change only the time that minimizing takes. One test run first checks that the
 //! `Clone` of the nodes shares no state with the original; otherwise all candidates run from the start.
 //!
@@ -61,7 +61,7 @@ mod scripted;
 
 use std::sync::Arc;
 
-use stormglass_plan::plan::{OpenPlan, Plan};
+use stormglass_plan::plan::Plan;
 
 pub use effort::Effort;
 pub use finding::{Attempt, Finding, Signature, Trial};
@@ -106,7 +106,7 @@ pub struct Smallest {
 #[expect(clippy::needless_pass_by_value, reason = "the signature is released")]
 pub fn shrink(trial: &dyn Trial, plan: Plan, options: &Options<'_>) -> Option<Smallest> {
     shrink_open(
-        &|plan, _| trial.attempt(&Arc::new(OpenPlan::clone(plan).into())),
+        &|plan, _| trial.attempt(&Arc::new(Plan::clone(plan).into())),
         plan.clone(),
         &premise::NONE,
         1,
@@ -118,7 +118,7 @@ pub fn shrink(trial: &dyn Trial, plan: Plan, options: &Options<'_>) -> Option<Sm
 /// As [`shrink`], with a function that may continue copies of earlier runs.
 pub(crate) fn shrink_open(
     run: RunCandidate<'_>,
-    plan: OpenPlan,
+    plan: Plan,
     premise: &Premise,
     slowness: u64,
     options: &Options<'_>,

@@ -14,7 +14,7 @@ use stormglass_core::numbered::sort_by_key;
 use stormglass_core::sorted::SortedMap;
 use stormglass_core::time::Time;
 use stormglass_plan::change::{Change, DEFAULT_VERSION, DRAWN_VERSION};
-use stormglass_plan::plan::{OpenPlan, PlannedOperation, Timeline};
+use stormglass_plan::plan::{Plan, PlannedOperation, Timeline};
 
 use super::finding::Finding;
 use crate::prepare::Trial;
@@ -37,7 +37,7 @@ pub(crate) struct Premise {
 
 /// An original plan with written faults or changes.
 struct Timetable {
-    plan: Arc<OpenPlan>,
+    plan: Arc<Plan>,
     /// When these begin and end.
     times: Vec<Time>,
     /// When each operation began, by its id.
@@ -85,7 +85,7 @@ impl Premise {
     }
 
     /// Undoes what a pass has done to the written faults and to the remaining operations.
-    pub(super) fn restore(&self, mut plan: OpenPlan) -> OpenPlan {
+    pub(super) fn restore(&self, mut plan: Plan) -> Plan {
         if let Some(timetable) = &self.timetable {
             let original = &timetable.plan.faults;
             plan.faults.retain(|it| it.timed().is_none());
@@ -98,7 +98,7 @@ impl Premise {
     }
 
     /// Whether a restored candidate may run.
-    pub(super) fn allows(&self, plan: &OpenPlan) -> bool {
+    pub(super) fn allows(&self, plan: &Plan) -> bool {
         let has_time = |old: Timeline| {
             let Timeline { heal, settle, end, .. } = plan.timeline;
             settle.since(heal) >= old.settle.since(old.heal)
@@ -114,7 +114,7 @@ impl Premise {
     }
 
     /// Whether a candidate has failed in the same part of its run as the original.
-    pub(crate) fn held_at(&self, plan: &OpenPlan, failed: Option<Time>) -> bool {
+    pub(crate) fn held_at(&self, plan: &Plan, failed: Option<Time>) -> bool {
         let Some((old, new)) = self.failed.zip(failed) else { return true };
         (self.settled.is_none() || new >= plan.timeline.settle)
             && self.timetable.iter().flat_map(|it| &it.times).all(|&time| (old < time) == (new < time))
@@ -147,7 +147,7 @@ impl Timetable {
 }
 
 /// A storm draws only restarts in its own version, and back from it.
-fn written_changes(plan: &OpenPlan) -> impl Iterator<Item = &Change> {
+fn written_changes(plan: &Plan) -> impl Iterator<Item = &Change> {
     let steps = &plan.changes.steps;
     steps.iter().filter(move |change| {
         let is_drawn = |it: &Change| it.on == change.on && it.restart.as_deref() == Some(DRAWN_VERSION);

@@ -5,7 +5,7 @@ use std::panic::{AssertUnwindSafe, catch_unwind, resume_unwind};
 use std::sync::Arc;
 use std::thread;
 
-use stormglass_plan::plan::OpenPlan;
+use stormglass_plan::plan::Plan;
 
 use super::finding::Attempt;
 use crate::explain::checkpoints::{Best, Checkpoints};
@@ -13,9 +13,9 @@ use crate::names::WORKER;
 use crate::threads::{Receiver, Sender, channel, spawn_in};
 
 /// Runs one candidate. It may use the copies of earlier runs on its thread.
-pub(crate) type RunCandidate<'r> = &'r (dyn Fn(&Arc<OpenPlan>, &mut Checkpoints) -> Attempt + Sync);
+pub(crate) type RunCandidate<'r> = &'r (dyn Fn(&Arc<Plan>, &mut Checkpoints) -> Attempt + Sync);
 
-type Helper = (Sender<(Arc<OpenPlan>, Best)>, Receiver<thread::Result<Attempt>>);
+type Helper = (Sender<(Arc<Plan>, Best)>, Receiver<thread::Result<Attempt>>);
 
 /// The calling thread and its helpers.
 pub(crate) struct Runners<'r> {
@@ -54,7 +54,7 @@ pub(crate) fn with_runners<T>(
 
 impl Runners<'_> {
     /// Runs a plan on this thread.
-    pub(super) fn attempt(&self, plan: &Arc<OpenPlan>, best: Option<&Best>) -> Attempt {
+    pub(super) fn attempt(&self, plan: &Arc<Plan>, best: Option<&Best>) -> Attempt {
         let mut checkpoints = self.checkpoints.borrow_mut();
         checkpoints.follow(best.cloned());
         (self.run)(plan, &mut checkpoints)
@@ -63,7 +63,7 @@ impl Runners<'_> {
     /// Runs at most one plan on each thread, and returns their results in order.
     pub(super) fn race<'p>(
         &self,
-        mut plans: impl Iterator<Item = &'p Arc<OpenPlan>>,
+        mut plans: impl Iterator<Item = &'p Arc<Plan>>,
         best: &Best,
     ) -> Vec<Attempt> {
         let own = plans.next();

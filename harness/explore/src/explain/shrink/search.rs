@@ -9,7 +9,7 @@ use std::sync::atomic::{AtomicBool, Ordering};
 use stormglass_core::internal::CheckFacts;
 use stormglass_core::time::Time;
 use stormglass_plan::change::Change;
-use stormglass_plan::plan::OpenPlan;
+use stormglass_plan::plan::Plan;
 
 use super::effort::{Effort, USUAL_WORK};
 use super::finding::{Attempt, Finding};
@@ -23,7 +23,7 @@ use crate::explain::checkpoints::Best;
 pub(super) type Pass = fn(&mut Search<'_>);
 
 /// Gets the original plan, and then each plan that replaces it.
-pub(crate) type OnBest<'b> = &'b dyn Fn(&Arc<OpenPlan>);
+pub(crate) type OnBest<'b> = &'b dyn Fn(&Arc<Plan>);
 
 /// The default effort has this many runs of the original failure besides the usual work, because long runs need more.
 const LONG_RUNS: u64 = 32;
@@ -78,7 +78,7 @@ pub(crate) struct Search<'s> {
     options: &'s Options<'s>,
     on_best: OnBest<'s>,
     /// The smallest failing plan so far.
-    pub(crate) best: Arc<OpenPlan>,
+    pub(crate) best: Arc<Plan>,
     /// The violation that it shows.
     pub(crate) finding: Finding,
     pub(super) checks: CheckFacts,
@@ -112,7 +112,7 @@ impl<'s> Search<'s> {
     /// Starts from a failing plan of a system with this [slowness](super::effort::slowness); `None` if it does not fail.
     pub(crate) fn new(
         runners: &'s Runners<'s>,
-        plan: OpenPlan,
+        plan: Plan,
         slowness: u64,
         options: &'s Options<'s>,
         on_best: OnBest<'s>,
@@ -129,7 +129,7 @@ impl<'s> Search<'s> {
     /// Starts from a plan whose run has taken this `work`. With the default effort, the search may do the work `usual`.
     pub(super) fn with_budget(
         runners: &'s Runners<'s>,
-        best: Arc<OpenPlan>,
+        best: Arc<Plan>,
         finding: Finding,
         work: u64,
         usual: u64,
@@ -217,16 +217,16 @@ impl<'s> Search<'s> {
 
     /// Runs the candidates in order until one fails. It becomes the best plan, and its index is returned. Candidates
     /// that are invalid, lack the premise or equal the best plan are skipped.
-    pub(crate) fn first(&mut self, candidates: impl IntoIterator<Item = OpenPlan>) -> Option<usize> {
+    pub(crate) fn first(&mut self, candidates: impl IntoIterator<Item = Plan>) -> Option<usize> {
         self.first_of(&mut candidates.into_iter())
     }
 
     /// Without types, so that it is compiled once.
-    fn first_of(&mut self, candidates: &mut dyn Iterator<Item = OpenPlan>) -> Option<usize> {
+    fn first_of(&mut self, candidates: &mut dyn Iterator<Item = Plan>) -> Option<usize> {
         let (best, other_seeds, cost) = (self.best.clone(), self.other_seeds, self.cost);
         let premise = self.premise;
-        let is_valid = |plan: &OpenPlan| *plan != *best && plan.problems().is_empty() && premise.allows(plan);
-        let whole = |plan: OpenPlan| {
+        let is_valid = |plan: &Plan| *plan != *best && plan.problems().is_empty() && premise.allows(plan);
+        let whole = |plan: Plan| {
             let mut plan = premise.restore(plan);
             forget_order(&mut plan);
             plan
@@ -235,7 +235,7 @@ impl<'s> Search<'s> {
         let (mut rejected, mut proposed) = (std::mem::take(&mut self.rejected), Vec::new());
         let least_cost = LEAST_COST / self.slowness;
         let found = self.first_failing(&mut candidates.flat_map(|(index, plan)| {
-            let span = |plan: &OpenPlan| plan.timeline.end.as_nanos() / 1000 + 1;
+            let span = |plan: &Plan| plan.timeline.end.as_nanos() / 1000 + 1;
             // A shorter run costs less.
             let cost = (cost.saturating_mul(span(&plan)) / span(&best)).max(least_cost);
             let candidate = rejected.untried(plan, other_seeds / cost);
@@ -252,7 +252,7 @@ impl<'s> Search<'s> {
     }
 
     /// Runs the plans until one fails, and returns the index of its candidate.
-    fn first_failing(&mut self, plans: &mut dyn Iterator<Item = (usize, OpenPlan)>) -> Option<usize> {
+    fn first_failing(&mut self, plans: &mut dyn Iterator<Item = (usize, Plan)>) -> Option<usize> {
         let jobs = if self.cost < SHORT_RUN { 1 } else { self.options.jobs.max(1) };
         let hint = Best { plan: self.best.clone(), violated_at: self.finding.at, cost: self.cost };
         loop {
@@ -260,7 +260,7 @@ impl<'s> Search<'s> {
             if self.stopped() || self.has_given_up() {
                 return None;
             }
-            let batch: Vec<(usize, Arc<OpenPlan>)> =
+            let batch: Vec<(usize, Arc<Plan>)> =
                 plans.take(jobs).map(|(index, plan)| (index, Arc::new(plan))).collect();
             if batch.is_empty() {
                 return None;
@@ -313,7 +313,7 @@ impl<'s> Search<'s> {
 
 /// Removes the pairs of the order that name an operation which is gone, or which is no longer the earlier one. Operations also stop
 /// waiting for faults that are gone.
-pub(super) fn forget_order(plan: &mut OpenPlan) {
+pub(super) fn forget_order(plan: &mut Plan) {
     let place = |id: u64| plan.operations.iter().position(|operation| operation.id == id);
     plan.order.retain(|&[first, second]| place(first).is_some() && place(first) < place(second));
     let has_fault = |id| plan.faults.iter().any(|fault| fault.id == id);

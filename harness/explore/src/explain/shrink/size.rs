@@ -4,7 +4,7 @@ use std::fmt;
 
 use stormglass_core::cluster::Cluster;
 use stormglass_core::time::{Duration, Time};
-use stormglass_plan::plan::{OpenPlan, Plan};
+use stormglass_plan::plan::Plan;
 
 /// The size of a plan.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -28,7 +28,7 @@ impl Size {
         Size::new(plan.operations.len(), plan.faults.len(), &plan.cluster, plan.timeline.end)
     }
 
-    pub(crate) fn of_open(plan: &OpenPlan) -> Size {
+    pub(crate) fn of_open(plan: &Plan) -> Size {
         Size::new(plan.operations.len(), plan.faults.len(), &plan.cluster, plan.timeline.end)
     }
 

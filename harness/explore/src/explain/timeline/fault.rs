@@ -6,7 +6,7 @@ use stormglass_core::trace::{HostState, Note, Record};
 use stormglass_plan::engine::InjectedFault;
 use stormglass_plan::fault::Target;
 
-use stormglass_plan::plan::OpenPlan;
+use stormglass_plan::plan::Plan;
 
 use super::TracedRun;
 use crate::host_names::HostNames;
@@ -17,7 +17,7 @@ const NAMED: usize = 2;
 /// Describes the beginning or end of a fault: `isolate n3 (leader)`, `isolate n3 ends`.
 pub(super) fn words(
     record: &Record,
-    plan: &OpenPlan,
+    plan: &Plan,
     injected_faults: &[InjectedFault],
     names: &HostNames,
 ) -> String {
@@ -40,7 +40,7 @@ pub(super) fn words(
 /// The fault that begins or ends with this event.
 pub(super) fn injected<'f>(
     record: &Record,
-    plan: &OpenPlan,
+    plan: &Plan,
     all: &'f [InjectedFault],
 ) -> Option<&'f InjectedFault> {
     all.iter().find(|it| match record.note() {
@@ -53,7 +53,7 @@ pub(super) fn injected<'f>(
 
 /// Describes the fault as the plan does, but with the affected nodes instead of `leader`, and with their roles from the
 /// record.
-fn begins(record: &Record, plan: &OpenPlan, injected: &InjectedFault, names: &HostNames) -> String {
+fn begins(record: &Record, plan: &Plan, injected: &InjectedFault, names: &HostNames) -> String {
     let mut fault = plan.faults[injected.fault].inject.clone();
     let on = nodes(plan, injected);
     if let Some(target) = fault.targets_mut().into_iter().next()
@@ -77,7 +77,7 @@ fn begins(record: &Record, plan: &OpenPlan, injected: &InjectedFault, names: &Ho
     words
 }
 
-fn nodes(plan: &OpenPlan, injected: &InjectedFault) -> Vec<NodeId> {
+fn nodes(plan: &Plan, injected: &InjectedFault) -> Vec<NodeId> {
     injected.on.iter().filter_map(|&index| plan.cluster.address_at(index).node()).collect()
 }
 

@@ -9,11 +9,11 @@ use stormglass_core::time::{Duration, Time};
 use stormglass_plan::count::Count;
 use stormglass_plan::hazard::Hazard;
 use stormglass_plan::internal::classes::{Class, ClassKind, POINTS_IN_BLOCK};
-use stormglass_plan::kind::{Family, OpenKind};
+use stormglass_plan::kind::{Family, Kind};
 use stormglass_plan::nemesis::Shape;
-use stormglass_plan::plan::{Disks, OpenPlan};
+use stormglass_plan::plan::{Disks, Plan};
 use stormglass_plan::problem::Problem;
-use stormglass_plan::scenario::OpenScenario;
+use stormglass_plan::scenario::Scenario;
 use stormglass_plan::trigger::NodeEvent;
 
 use super::address::{Address, TRIES};
@@ -77,7 +77,7 @@ impl Round {
     /// A round before its calm run, and how long that run lists points.
     pub(crate) fn without_tries(
         case: &Prepared,
-        scenario: &OpenScenario,
+        scenario: &Scenario,
         base: u64,
     ) -> Result<(Round, Duration), Problem> {
         let (scenario, drawn) = draw(case, scenario, base)?;
@@ -103,28 +103,22 @@ impl Round {
     }
 
     /// The plan without faults.
-    pub(crate) const fn plan(&self) -> &OpenPlan {
+    pub(crate) const fn plan(&self) -> &Plan {
         &self.ground.calm
     }
 
-    pub(crate) fn plan_of_first(&self, index: usize) -> Option<OpenPlan> {
+    pub(crate) fn plan_of_first(&self, index: usize) -> Option<Plan> {
         self.plan_of(self.plan(), self.plan().timeline.warm_up, &self.classes, self.first[index])
     }
 
     /// Adds a try to a plan whose run has these classes from `from` on.
-    pub(crate) fn plan_of(
-        &self,
-        plan: &OpenPlan,
-        from: Time,
-        classes: &[Class],
-        tried: Try,
-    ) -> Option<OpenPlan> {
+    pub(crate) fn plan_of(&self, plan: &Plan, from: Time, classes: &[Class], tried: Try) -> Option<Plan> {
         self.ground.plan(self.site(plan, from, classes, tried), tried.recipe)
     }
 
     /// The recipes that fit the classes of a run: by rank, then acknowledgements of what is not durable, and then the rarest class. In a block,
     /// the other points of each class follow.
-    pub(crate) fn tries(&self, plan: &OpenPlan, from: Time, classes: &[Class]) -> Vec<Try> {
+    pub(crate) fn tries(&self, plan: &Plan, from: Time, classes: &[Class]) -> Vec<Try> {
         let mut tries = Vec::new();
         for (class, own) in classes.iter().enumerate() {
             for repeat in 0..if own.block.is_some() { own.sightings.len() } else { 1 } {
@@ -143,7 +137,7 @@ impl Round {
     }
 
     /// Each recipe takes another point of its class. For real programs, it is an early one, because the way there costs time.
-    fn site<'s>(&self, plan: &'s OpenPlan, from: Time, classes: &'s [Class], tried: Try) -> Site<'s> {
+    fn site<'s>(&self, plan: &'s Plan, from: Time, classes: &'s [Class], tried: Try) -> Site<'s> {
         let class = &classes[tried.class];
         let early = match class.block {
             Some(_) => POINTS_IN_BLOCK,
@@ -157,7 +151,7 @@ impl Round {
 
 /// The scenario with the modes of a round, and the trial from which its calm plan is made. That has a longer chaos phase, so that operations
 /// can follow the last point.
-fn draw(case: &Prepared, scenario: &OpenScenario, base: u64) -> Result<(OpenScenario, Trial), Problem> {
+fn draw(case: &Prepared, scenario: &Scenario, base: u64) -> Result<(Scenario, Trial), Problem> {
     let (mut scenario, seed, facts) = (scenario.clone(), Seed(base), case.system.facts());
     if scenario.script.is_some() {
         scenario.draw_modes(seed, facts);
@@ -180,15 +174,14 @@ fn draw(case: &Prepared, scenario: &OpenScenario, base: u64) -> Result<(OpenScen
     // Some other kinds change the operations or the phases.
     calm.nemesis
         .iter_mut()
-        .for_each(|nemesis| (nemesis.faults, nemesis.except) = (Some(vec![OpenKind::Pause]), Vec::new()));
+        .for_each(|nemesis| (nemesis.faults, nemesis.except) = (Some(vec![Kind::Pause]), Vec::new()));
 
     let system = case.setup.subject.configure(calm.configuration())?;
     Ok((scenario, Prepared { system, ..case.clone() }.draw(&PlanSource::of(calm), seed)?))
 }
 
-fn ground(scenario: &OpenScenario, drawn: &Trial, written_timer: Duration) -> Ground {
-    let (mut calm, facts, promises) =
-        (OpenPlan::clone(&drawn.plan), drawn.system.facts(), &drawn.setup.promises);
+fn ground(scenario: &Scenario, drawn: &Trial, written_timer: Duration) -> Ground {
+    let (mut calm, facts, promises) = (Plan::clone(&drawn.plan), drawn.system.facts(), &drawn.setup.promises);
     let is_promised = |hazard| promises.is_empty() || promises.contains(&hazard);
     let nemesis = scenario.nemesis.clone().unwrap_or_default();
     let may_destroy = !calm.budget.is_declared() || drawn.system.may_lose_a_copy(&drawn.plan);

@@ -8,9 +8,9 @@ use stormglass_plan::fault::*;
 use stormglass_plan::internal::classes::{Class, ClassKind, Sighting};
 use stormglass_plan::internal::points::named_event;
 use stormglass_plan::internal::script::{SEARCHED, TRIED};
-use stormglass_plan::kind::OpenKind;
+use stormglass_plan::kind::Kind;
 use stormglass_plan::latency::Latency;
-use stormglass_plan::plan::{OpenPlan, OpenPlannedFault, PlannedOperation, Timeline};
+use stormglass_plan::plan::{Plan, PlannedFault, PlannedOperation, Timeline};
 use stormglass_plan::trigger::{NodeEvent, Stage, Trigger};
 
 use super::recipes::{Harm, Lasts, Recipe, Step, When, Whom};
@@ -26,9 +26,9 @@ const SLACK: Duration = Duration::from_millis(20);
 /// What the tries of a round have in common.
 pub(super) struct Ground {
     /// The plan without faults. Tries take their operations and their last phases from it.
-    pub(super) calm: OpenPlan,
+    pub(super) calm: Plan,
     /// The kinds of faults that may be tried.
-    pub(super) kinds: Vec<OpenKind>,
+    pub(super) kinds: Vec<Kind>,
     pub(super) may_lose_power: bool,
     pub(super) may_tear_sectors: bool,
     pub(super) has_leaders: bool,
@@ -44,7 +44,7 @@ pub(super) struct Ground {
 /// One point of the run of `plan`, which has listed its points from `from` on.
 #[derive(Clone, Copy)]
 pub(super) struct Site<'s> {
-    pub(super) plan: &'s OpenPlan,
+    pub(super) plan: &'s Plan,
     pub(super) from: Time,
     pub(super) class: &'s Class,
     pub(super) point: Sighting,
@@ -52,7 +52,7 @@ pub(super) struct Site<'s> {
 
 impl Ground {
     /// The faults of a recipe, each with the latest time at which it ends. `None` if it does not fit.
-    pub(super) fn faults(&self, site: Site<'_>, recipe: Recipe) -> Option<Vec<(OpenPlannedFault, Time)>> {
+    pub(super) fn faults(&self, site: Site<'_>, recipe: Recipe) -> Option<Vec<(PlannedFault, Time)>> {
         let is_scripted = site.plan.script.is_some();
         if recipe.needs_peers && site.plan.cluster.nodes().len() < 2 || is_scripted && recipe.steps.len() > 1
         {
@@ -60,7 +60,7 @@ impl Ground {
         }
         let block = site.class.block;
         let ids = block.map_or(SEARCHED + site.plan.faults.len() as u64, |it| TRIED + it.number)..;
-        let is_in_time = |(fault, _): &(OpenPlannedFault, Time)| {
+        let is_in_time = |(fault, _): &(PlannedFault, Time)| {
             block.is_none_or(|it| fault.at < it.end || fault.after.is_some())
         };
         recipe
@@ -76,7 +76,7 @@ impl Ground {
         site: Site<'_>,
         Step(harm, whom, when, lasts): Step,
         id: u64,
-    ) -> Option<(OpenPlannedFault, Time)> {
+    ) -> Option<(PlannedFault, Time)> {
         let Site { plan, from, class, point } = site;
         let (at, after, begins_by) = match when {
             When::Before if class.kind == ClassKind::Event(NodeEvent::Request) && class.role.is_some() => {
@@ -120,19 +120,18 @@ impl Ground {
         };
         let lingers =
             if matches!(harm, Harm::DelayMessage | Harm::RepeatMessage) { self.long } else { lasts };
-        let mut fault = OpenPlannedFault::new(id, at, at + lasts, inject);
+        let mut fault = PlannedFault::new(id, at, at + lasts, inject);
         fault.after = after;
         self.kinds.contains(&fault.inject.unlimited().kind()).then_some((fault, begins_by + lingers))
     }
 
-    fn inject(&self, site: Site<'_>, harm: Harm, target: Target, peer: Option<Target>) -> Option<OpenFault> {
+    fn inject(&self, site: Site<'_>, harm: Harm, target: Target, peer: Option<Target>) -> Option<Fault> {
         let (name, rate, (direction, clients)) =
             (&site.class.name, Ratio::ONE, (Direction::Both, Clients::Reach));
         let on_disk = |loss| if self.may_lose_power { loss } else { CrashLoss::Nothing };
         let half = CrashLoss::Sectors(Ratio::from_percent(50));
         let crash = |target, unsynced| Crash { target, after_effects: None, unsynced }.into();
-        let of_kind =
-            |fault: OpenFault| if name.is_empty() { fault } else { Only::message(name, fault).into() };
+        let of_kind = |fault: Fault| if name.is_empty() { fault } else { Only::message(name, fault).into() };
         let delay = |from, to, rate| Delay { add: Latency::Constant(self.long), rate, from, to }.into();
         Some(match harm {
             Harm::Kill => crash(target, CrashLoss::Nothing),
@@ -154,7 +153,7 @@ impl Ground {
             }
             Harm::Wipe => Wipe { target }.into(),
             Harm::Pause => Pause { target }.into(),
-            Harm::Isolate if self.kinds.contains(&OpenKind::Isolate) => {
+            Harm::Isolate if self.kinds.contains(&Kind::Isolate) => {
                 Isolate { target, direction, clients }.into()
             }
             Harm::Isolate => Partition { side: target, direction, clients }.into(),
@@ -169,7 +168,7 @@ impl Ground {
             }
             Harm::SlowDisk => SlowDisk { target, sync: Latency::Constant(self.long / 40) }.into(),
             Harm::StallDisk => StallDisk { target }.into(),
-            Harm::FailedSync if self.kinds.contains(&OpenKind::FailSyncOnce) => {
+            Harm::FailedSync if self.kinds.contains(&Kind::FailSyncOnce) => {
                 FailSyncOnce { target, times: 1 }.into()
             }
             Harm::FailedSync => FailSync { target, rate }.into(),
@@ -198,7 +197,7 @@ impl Ground {
     }
 
     /// The plan of a try; `None` if the recipe does not fit.
-    pub(super) fn plan(&self, site: Site<'_>, recipe: Recipe) -> Option<OpenPlan> {
+    pub(super) fn plan(&self, site: Site<'_>, recipe: Recipe) -> Option<Plan> {
         let (faults, mut plan, at) = (self.faults(site, recipe)?, site.plan.clone(), site.point.at);
         let over = faults.iter().map(|(_, over)| *over).max()?;
         let is_second = plan.faults.iter().any(|it| it.id >= SEARCHED);
@@ -250,7 +249,7 @@ impl Ground {
     }
 
     /// The last phase begins with new writes, which would hide a loss. So the keys that were written last are read before them.
-    fn early_reads(&self, plan: &OpenPlan, at: Time) -> Vec<PlannedOperation> {
+    fn early_reads(&self, plan: &Plan, at: Time) -> Vec<PlannedOperation> {
         let Timeline { settle, end, .. } = self.calm.timeline;
         let last_reads =
             self.calm.operations.iter().rev().take_while(|it| it.at >= settle && it.op.kind() == "read");

@@ -271,7 +271,7 @@ impl Simulation for RemoteSimulation {
         self.ask(|it| it.steady_since())
     }
 
-    fn scripted_plan(&self) -> Option<Arc<stormglass_plan::plan::OpenPlan>> {
+    fn scripted_plan(&self) -> Option<Arc<stormglass_plan::plan::Plan>> {
         self.ask(|it| it.scripted_plan())
     }
 

@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 use std::net::{IpAddr, SocketAddr};
 use std::sync::LazyLock;
 
-use stormglass_plan::kind::OpenKind;
+use stormglass_plan::kind::Kind;
 
 /// A shorter text would match by chance.
 pub(super) const SHORTEST: usize = 4;
@@ -15,7 +15,7 @@ const UNITS: &str = ". % ns us ms s m min h d b k kb ki kib mb mi mib g gb gi gi
 /// The words of settings, logs and reports. Masking one would protect nothing, and would damage other sentences.
 static COMMON: LazyLock<BTreeSet<String>> = LazyLock::new(|| {
     let words = include_str!("public.txt").lines().filter(|it| !it.starts_with('#'));
-    let faults = OpenKind::ALL.iter().map(ToString::to_string);
+    let faults = Kind::ALL.iter().map(ToString::to_string);
     words.flat_map(str::split_whitespace).map(str::to_owned).chain(faults).collect()
 });
 

@@ -3,17 +3,17 @@
 use fixedbitset::FixedBitSet;
 use stormglass_core::random::Draws;
 use stormglass_plan::fault::{
-    Bandwidth, Clients, Corrupt, Delay, Direction, Duplicate, Flap, Forget, Hold, Isolate, Loss, OpenFault,
+    Bandwidth, Clients, Corrupt, Delay, Direction, Duplicate, Fault, Flap, Forget, Hold, Isolate, Loss,
     Partition, Reject, Reset, Ring, Sever, SlowLink, StaleClient, Target, WanBrownOut, WanCut,
 };
-use stormglass_plan::plan::OpenPlan;
+use stormglass_plan::plan::Plan;
 
 use super::target::Targets;
 use crate::network::{self, ActiveLinkFault, Filter, LinkFaultKind, Meter, Network};
 
 /// The links, while one fault changes them.
 pub(super) struct Links<'w> {
-    pub(super) plan: &'w OpenPlan,
+    pub(super) plan: &'w Plan,
     pub(super) network: &'w mut Network,
     pub(super) targets: &'w Targets,
     /// The index of the fault in the plan.
@@ -26,25 +26,25 @@ impl Links<'_> {
     /// Begins the fault, and returns the hosts that it affects.
     pub(super) fn begin(&mut self, draws: &mut Draws) -> Vec<usize> {
         let fault = &self.plan.faults[self.fault].inject;
-        if let OpenFault::Only(only) = fault {
+        if let Fault::Only(only) = fault {
             self.network.set_filter(self.fault, Some(Filter::of(only, draws.next())));
         }
         let fault = fault.unlimited();
         let (from, to, kind) = match fault {
-            OpenFault::Loss(Loss { rate, from, to }) => (from, to, LinkFaultKind::Loss(*rate)),
-            OpenFault::Duplicate(Duplicate { rate, from, to }) => (from, to, LinkFaultKind::Duplicate(*rate)),
-            OpenFault::Delay(Delay { add, rate, from, to }) => {
+            Fault::Loss(Loss { rate, from, to }) => (from, to, LinkFaultKind::Loss(*rate)),
+            Fault::Duplicate(Duplicate { rate, from, to }) => (from, to, LinkFaultKind::Duplicate(*rate)),
+            Fault::Delay(Delay { add, rate, from, to }) => {
                 (from, to, LinkFaultKind::Delay(*rate, add.clone()))
             }
-            OpenFault::SlowLink(SlowLink { factor, from, to }) => (from, to, LinkFaultKind::Slow(*factor)),
-            OpenFault::Hold(Hold { rate, from, to, .. }) => (from, to, LinkFaultKind::Hold(*rate)),
-            OpenFault::Corrupt(Corrupt { rate, bits, from, to }) => {
+            Fault::SlowLink(SlowLink { factor, from, to }) => (from, to, LinkFaultKind::Slow(*factor)),
+            Fault::Hold(Hold { rate, from, to, .. }) => (from, to, LinkFaultKind::Hold(*rate)),
+            Fault::Corrupt(Corrupt { rate, bits, from, to }) => {
                 (from, to, LinkFaultKind::Corrupt(*rate, *bits))
             }
-            OpenFault::Bandwidth(Bandwidth { bytes_per_second, queue_bytes, from, to }) => {
+            Fault::Bandwidth(Bandwidth { bytes_per_second, queue_bytes, from, to }) => {
                 (from, to, LinkFaultKind::Bandwidth(Meter::new(*bytes_per_second, *queue_bytes)))
             }
-            OpenFault::WanBrownOut(brown_out) => return self.brown_out(brown_out),
+            Fault::WanBrownOut(brown_out) => return self.brown_out(brown_out),
             cut => return self.begin_cut(cut, draws),
         };
         let (from, to) = (self.link_end(from, draws), self.link_end(to, draws));
@@ -53,50 +53,50 @@ impl Links<'_> {
         on
     }
 
-    fn begin_cut(&mut self, fault: &OpenFault, draws: &mut Draws) -> Vec<usize> {
+    fn begin_cut(&mut self, fault: &Fault, draws: &mut Draws) -> Vec<usize> {
         match fault {
-            OpenFault::Partition(Partition { side, direction, clients }) => {
+            Fault::Partition(Partition { side, direction, clients }) => {
                 let side = self.targets.resolve(side, draws);
                 self.isolate(&side, *direction, *clients);
                 side
             }
-            OpenFault::Reject(Reject { side, clients, .. }) => {
+            Fault::Reject(Reject { side, clients, .. }) => {
                 let side = self.targets.resolve(side, draws);
                 let (inside, outside) = self.sides(&side, *clients);
                 self.change_links(inside.clone(), outside.clone(), LinkFaultKind::Refuse);
                 self.change_links(outside, inside, LinkFaultKind::Refuse);
                 side
             }
-            OpenFault::Isolate(Isolate { target, direction, clients }) => {
+            Fault::Isolate(Isolate { target, direction, clients }) => {
                 let on = self.targets.resolve(target, draws);
                 self.isolate_each(&on, *direction, *clients);
                 on
             }
-            OpenFault::Sever(Sever { from, to, direction }) => {
+            Fault::Sever(Sever { from, to, direction }) => {
                 let (from, to) = (self.link_end(from, draws), self.link_end(to, draws));
                 let on = self.senders(&from, &to);
                 self.cut(from, to, *direction);
                 on
             }
-            OpenFault::Ring(Ring {}) => {
+            Fault::Ring(Ring {}) => {
                 self.cut_to_ring();
                 (0..self.plan.cluster.nodes().len()).collect()
             }
-            OpenFault::Flap(Flap { target, .. }) => self.targets.resolve(target, draws),
-            OpenFault::Reset(Reset { from, to }) | OpenFault::Forget(Forget { from, to, .. }) => {
+            Fault::Flap(Flap { target, .. }) => self.targets.resolve(target, draws),
+            Fault::Reset(Reset { from, to }) | Fault::Forget(Forget { from, to, .. }) => {
                 let (from, to) = (self.link_end(from, draws), self.link_end(to, draws));
                 let on = self.senders(&from, &to);
                 self.reset = Some(network::Reset::new(self.fault, from, to));
                 on
             }
-            OpenFault::Exchange(exchange) => {
+            Fault::Exchange(exchange) => {
                 let (from, to) = (self.link_end(&exchange.from, draws), self.link_end(&exchange.to, draws));
                 let on = self.senders(&from, &to);
                 self.network.connections.await_request(self.fault, exchange, from, to);
                 on
             }
-            OpenFault::WanCut(cut) => self.cut_region(cut, draws),
-            OpenFault::StaleClient(StaleClient { clients, node }) => {
+            Fault::WanCut(cut) => self.cut_region(cut, draws),
+            Fault::StaleClient(StaleClient { clients, node }) => {
                 let mut on = self.targets.resolve(&Target::Clients(*clients), draws);
                 let known = self.targets.resolve(node, draws);
                 if known.is_empty() {

@@ -2,7 +2,7 @@
 
 use stormglass_core::random::{CausalId, Draws};
 use stormglass_core::time::Duration;
-use stormglass_plan::fault::{Flap, OpenFault};
+use stormglass_plan::fault::{Fault, Flap};
 
 use super::links::Links;
 use super::target::Targets;
@@ -11,23 +11,17 @@ use crate::schedule::ControlEvent;
 use crate::world::control::Control;
 
 impl dyn Control + '_ {
-    pub(super) fn begin_link_fault(
-        &mut self,
-        index: usize,
-        id: CausalId,
-        fault: &OpenFault,
-        draws: &mut Draws,
-    ) {
+    pub(super) fn begin_link_fault(&mut self, index: usize, id: CausalId, fault: &Fault, draws: &mut Draws) {
         let targets = self.targets();
         let mut links = self.links(index, &targets);
         let (on, reset) = (links.begin(draws), links.reset);
         self.record_begin(index, id, &on);
         match (reset, fault) {
-            (Some(links), OpenFault::Forget(fault)) => self.forget(&links, fault),
+            (Some(links), Fault::Forget(fault)) => self.forget(&links, fault),
             (Some(reset), _) => self.reset(reset, id),
             (None, _) => {}
         }
-        if let OpenFault::Flap(_) = fault.unlimited() {
+        if let Fault::Flap(_) = fault.unlimited() {
             self.flap(index, 0);
         }
     }
@@ -36,12 +30,12 @@ impl dyn Control + '_ {
         Links { plan: &targets.plan, network: self.parts().network, targets, fault, reset: None }
     }
 
-    pub(super) fn end_link_fault(&mut self, index: usize, fault: &OpenFault) {
+    pub(super) fn end_link_fault(&mut self, index: usize, fault: &Fault) {
         self.restore_links(index);
         self.parts().network.set_filter(index, None);
         match fault.unlimited() {
-            OpenFault::Hold(_) => self.release(&|fault, _| fault == index),
-            OpenFault::Exchange(_) => self.end_interception(index),
+            Fault::Hold(_) => self.release(&|fault, _| fault == index),
+            Fault::Exchange(_) => self.end_interception(index),
             _ => {}
         }
     }
@@ -58,7 +52,7 @@ impl dyn Control + '_ {
         let Some(active) = self.parts().faults.active(index) else { return };
         let (on, id) = (active.on.clone(), active.id.child(FOLLOW_UP - 1 - u64::from(turn)));
         let plan = self.plan();
-        let OpenFault::Flap(Flap { period, share, direction, clients, .. }) =
+        let Fault::Flap(Flap { period, share, direction, clients, .. }) =
             plan.faults[index].inject.unlimited()
         else {
             unreachable!("only the fault flap has turns")

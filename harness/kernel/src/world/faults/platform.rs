@@ -3,7 +3,7 @@
 use stormglass_core::internal::platform::{Action, Order, Outcome};
 use stormglass_core::random::CausalId;
 use stormglass_core::time::Time;
-use stormglass_plan::fault::OpenFault;
+use stormglass_plan::fault::Fault;
 
 use crate::queue::FOLLOW_UP;
 use crate::schedule::ControlEvent;
@@ -11,13 +11,13 @@ use crate::world::control::Control;
 use crate::world::key_of;
 
 /// What a fault orders, if it is one of a platform.
-pub(super) const fn action_of(fault: &OpenFault) -> Option<Action> {
+pub(super) const fn action_of(fault: &Fault) -> Option<Action> {
     Some(match fault {
-        OpenFault::GracefulRestart(_) => Action::Restart,
-        OpenFault::NewAddress(_) => Action::Move,
-        OpenFault::Replace(_) => Action::Replace,
-        OpenFault::OomKill(_) => Action::OomKill,
-        OpenFault::NoDescriptors(_) => Action::ExhaustDescriptors,
+        Fault::GracefulRestart(_) => Action::Restart,
+        Fault::NewAddress(_) => Action::Move,
+        Fault::Replace(_) => Action::Replace,
+        Fault::OomKill(_) => Action::OomKill,
+        Fault::NoDescriptors(_) => Action::ExhaustDescriptors,
         _ => return None,
     })
 }
@@ -33,7 +33,7 @@ impl dyn Control + '_ {
             node,
             action,
             is_held,
-            keeps_address: matches!(&plan.faults[fault].inject, OpenFault::Replace(it) if it.keeps_address),
+            keeps_address: matches!(&plan.faults[fault].inject, Fault::Replace(it) if it.keeps_address),
             has_begun: false,
         });
         self.schedule(self.now(), id, ControlEvent::Woken { host });

@@ -5,10 +5,8 @@ use stormglass_core::internal::network::LookupFault;
 use stormglass_core::random::{CausalId, Draws, Purpose, Ratio};
 use stormglass_core::system::HostEvent;
 use stormglass_core::time::Duration;
-use stormglass_plan::fault::{
-    BadLookups, Crash, CrashAtPoint, CrashInRecovery, OpenFault, RollingRestart, Slow,
-};
-use stormglass_plan::kind::OpenKind;
+use stormglass_plan::fault::{BadLookups, Crash, CrashAtPoint, CrashInRecovery, Fault, RollingRestart, Slow};
+use stormglass_plan::kind::Kind;
 
 use crate::hosts::{CrashTrigger, PendingCrash, RecoveryPosition, RepeatedCrash};
 use crate::queue::FOLLOW_UP;
@@ -16,30 +14,30 @@ use crate::schedule::ControlEvent;
 use crate::world::control::Control;
 
 impl dyn Control + '_ {
-    pub(super) fn begin_process_fault(&mut self, index: usize, id: CausalId, fault: &OpenFault, host: u32) {
+    pub(super) fn begin_process_fault(&mut self, index: usize, id: CausalId, fault: &Fault, host: u32) {
         match fault {
-            OpenFault::Pause(_) if self.has_operating_system() && self.is_node(host) => {
+            Fault::Pause(_) if self.has_operating_system() && self.is_node(host) => {
                 self.set_process_paused(host, index, id, true);
             }
-            OpenFault::Pause(_) => self.parts().hosts.begin_pause(host, index),
-            OpenFault::Slow(Slow { factor, step, .. }) => {
+            Fault::Pause(_) => self.parts().hosts.begin_pause(host, index),
+            Fault::Slow(Slow { factor, step, .. }) => {
                 self.parts().hosts.begin_slowdown(host, index, *factor, *step);
             }
-            OpenFault::ShortIo(_) | OpenFault::Preempt(_) | OpenFault::BadLookups(_) => {
+            Fault::ShortIo(_) | Fault::Preempt(_) | Fault::BadLookups(_) => {
                 self.tell_host(host, id, fault.kind());
             }
             // Clients have their own fault.
             _ if !self.is_node(host) => {}
-            OpenFault::Crash(Crash { after_effects: None, unsynced, .. }) => {
+            Fault::Crash(Crash { after_effects: None, unsynced, .. }) => {
                 self.crash_node(index, host, *unsynced, id);
             }
-            OpenFault::Crash(Crash { after_effects: Some(effects), unsynced, .. }) => {
+            Fault::Crash(Crash { after_effects: Some(effects), unsynced, .. }) => {
                 self.arm_crash(index, host, CrashTrigger::StepEffects(*effects), *unsynced);
             }
-            OpenFault::CrashAtPoint(CrashAtPoint { point, nth, unsynced, .. }) => {
+            Fault::CrashAtPoint(CrashAtPoint { point, nth, unsynced, .. }) => {
                 self.arm_crash(index, host, CrashTrigger::Point(point.clone(), *nth), *unsynced);
             }
-            OpenFault::CrashInRecovery(CrashInRecovery {
+            Fault::CrashInRecovery(CrashInRecovery {
                 after_effects,
                 down,
                 times,
@@ -58,13 +56,13 @@ impl dyn Control + '_ {
                 self.crash_node(index, host, first_unsynced.unwrap_or(unsynced), id);
                 self.end_downtime_after(down, index, host, id);
             }
-            OpenFault::RollingRestart(RollingRestart { down, gap, .. }) => {
+            Fault::RollingRestart(RollingRestart { down, gap, .. }) => {
                 let on = self.parts().faults.active(index).map_or(&[][..], |active| &active.on);
                 let turn = on.iter().position(|&other| other == host as usize).unwrap_or(0);
                 let at = self.now() + (*down + *gap) * turn as u64;
                 self.schedule(at, id, ControlEvent::RollingRestart { fault: index as u32, host });
             }
-            OpenFault::Wipe(_) => {
+            Fault::Wipe(_) => {
                 self.crash_node(index, host, CrashLoss::Everything, id);
                 let bytes = self.parts().hosts.disk_mut(host).wipe();
                 self.parts().faults.effect(index).bytes += bytes;
@@ -74,20 +72,20 @@ impl dyn Control + '_ {
         }
     }
 
-    pub(super) fn end_process_fault(&mut self, index: usize, id: CausalId, fault: &OpenFault, host: u32) {
+    pub(super) fn end_process_fault(&mut self, index: usize, id: CausalId, fault: &Fault, host: u32) {
         match fault {
-            OpenFault::Pause(_) if self.has_operating_system() && self.is_node(host) => {
+            Fault::Pause(_) if self.has_operating_system() && self.is_node(host) => {
                 self.set_process_paused(host, index, id, false);
             }
-            OpenFault::Pause(_) => {
+            Fault::Pause(_) => {
                 let now = self.now();
                 let began = self.parts().faults.began_at(index);
                 let waited = self.end_pause(host, index, began);
                 self.parts().faults.effect(index).delay += waited;
                 self.schedule(now, id, ControlEvent::Wake { host });
             }
-            OpenFault::Slow(_) => self.parts().hosts.end_slowdown(host, index),
-            OpenFault::ShortIo(_) | OpenFault::Preempt(_) | OpenFault::BadLookups(_) => {
+            Fault::Slow(_) => self.parts().hosts.end_slowdown(host, index),
+            Fault::ShortIo(_) | Fault::Preempt(_) | Fault::BadLookups(_) => {
                 self.tell_host(host, id, fault.kind());
             }
             _ => {
@@ -98,20 +96,20 @@ impl dyn Control + '_ {
     }
 
     /// Tells a node what the latest active fault of this kind does to its calls, threads or lookups, or that there is none.
-    pub(in crate::world) fn tell_host(&mut self, host: u32, cause: CausalId, kind: OpenKind) {
+    pub(in crate::world) fn tell_host(&mut self, host: u32, cause: CausalId, kind: Kind) {
         if self.is_node(host) {
             let plan = self.plan();
             let event = match self.parts().faults.latest(&plan, host, kind).map(|it| &plan.faults[it].inject)
             {
-                Some(OpenFault::ShortIo(it)) => {
+                Some(Fault::ShortIo(it)) => {
                     HostEvent::ShortIo { short: it.short, interrupted: it.interrupted }
                 }
-                Some(OpenFault::Preempt(it)) => HostEvent::Preempt(Some(it.for_host())),
-                Some(&OpenFault::BadLookups(BadLookups { rate, delay, fails, .. })) => {
+                Some(Fault::Preempt(it)) => HostEvent::Preempt(Some(it.for_host())),
+                Some(&Fault::BadLookups(BadLookups { rate, delay, fails, .. })) => {
                     HostEvent::Lookups(Some(LookupFault { rate, delay, fails }))
                 }
-                _ if kind == OpenKind::BadLookups => HostEvent::Lookups(None),
-                _ if kind == OpenKind::Preempt => HostEvent::Preempt(None),
+                _ if kind == Kind::BadLookups => HostEvent::Lookups(None),
+                _ if kind == Kind::Preempt => HostEvent::Preempt(None),
                 _ => HostEvent::ShortIo { short: Ratio::ZERO, interrupted: Ratio::ZERO },
             };
             self.notify(host, cause, event);
@@ -175,8 +173,7 @@ impl dyn Control + '_ {
         if self.parts().faults.active(index).is_none() {
             return;
         }
-        let OpenFault::RollingRestart(RollingRestart { down, unsynced, .. }) =
-            self.plan().faults[index].inject
+        let Fault::RollingRestart(RollingRestart { down, unsynced, .. }) = self.plan().faults[index].inject
         else {
             unreachable!("only the fault rolling-restart restarts hosts in turn")
         };

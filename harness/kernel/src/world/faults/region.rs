@@ -2,7 +2,7 @@
 
 use stormglass_core::disk::CrashLoss;
 use stormglass_core::random::{CausalId, Draws};
-use stormglass_plan::fault::{OpenFault, RegionOutage, Target, ZoneOutage};
+use stormglass_plan::fault::{Fault, RegionOutage, Target, ZoneOutage};
 
 use crate::world::control::Control;
 
@@ -11,15 +11,15 @@ impl dyn Control + '_ {
         &mut self,
         index: usize,
         id: CausalId,
-        fault: &OpenFault,
+        fault: &Fault,
         draws: &mut Draws,
     ) {
         let region = |name: &Option<String>| name.clone().map_or(Target::OneRegion, Target::Region);
         match fault {
-            OpenFault::RegionOutage(RegionOutage { region: name, unsynced }) => {
+            Fault::RegionOutage(RegionOutage { region: name, unsynced }) => {
                 self.outage(index, id, &region(name), *unsynced, draws);
             }
-            OpenFault::ZoneOutage(ZoneOutage { zone, unsynced }) => {
+            Fault::ZoneOutage(ZoneOutage { zone, unsynced }) => {
                 let target = zone.clone().map_or(Target::OneZone, Target::Zone);
                 self.outage(index, id, &target, *unsynced, draws);
             }
@@ -27,9 +27,9 @@ impl dyn Control + '_ {
         }
     }
 
-    pub(super) fn end_region_fault(&mut self, index: usize, id: CausalId, fault: &OpenFault, on: &[usize]) {
+    pub(super) fn end_region_fault(&mut self, index: usize, id: CausalId, fault: &Fault, on: &[usize]) {
         match fault {
-            OpenFault::RegionOutage(_) | OpenFault::ZoneOutage(_) => {
+            Fault::RegionOutage(_) | Fault::ZoneOutage(_) => {
                 for &host in on {
                     self.end_downtime(index, host as u32, self.child_for(id, host));
                 }

@@ -10,14 +10,13 @@ use stormglass_core::random::Draws;
 use stormglass_core::sorted::SortedMap;
 use stormglass_core::system::Role;
 use stormglass_core::trace::{HostState, Note};
-use stormglass_plan::fault::Target;
-use stormglass_plan::fault::TargetNode;
-use stormglass_plan::plan::OpenPlan;
+use stormglass_plan::fault::{Target, TargetNode};
+use stormglass_plan::plan::Plan;
 use stormglass_plan::topology::{Place, Topology};
 
 /// What the meaning of targets depends on at one moment.
 pub(super) struct Targets {
-    pub(super) plan: Arc<OpenPlan>,
+    pub(super) plan: Arc<Plan>,
     /// The role of each node, or `None` if it is down.
     pub(super) roles: Vec<Option<Role>>,
     /// The node that became leader last.

@@ -67,7 +67,7 @@ impl StackSurvey {
     fn observe(
         &self,
         lab: &dyn Lab,
-        plan: &stormglass_plan::plan::OpenPlan,
+        plan: &stormglass_plan::plan::Plan,
         shared: Time,
     ) -> (Report, Option<Observed>) {
         let (slot, observe) = (Arc::new(Mutex::new(None)), self.observe);

@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use stormglass_explore::Report;
-use stormglass_plan::kind::OpenKind;
+use stormglass_plan::kind::Kind;
 
 use crate::support::{log, prepare, python_server, run};
 
@@ -56,7 +56,7 @@ fn a_fault_for_one_port_leaves_the_others_alone() {
 fn a_program_that_waits_for_edges_gets_all_bytes_of_short_transfers() {
     let report = with_fault("stream", "{ short-io = { target = 'n2', interrupted = 0.0 } }");
     assert_eq!(results(&report), ["echo: 0 1 2 3 4 5", "read: short", "write: short"]);
-    assert!(report.effects[&OpenKind::ShortIo].1.disturbed > 10);
+    assert!(report.effects[&Kind::ShortIo].1.disturbed > 10);
     assert_eq!(results(&with_fault("stream", "{ short-io.target = 'n1' }")), ["echo: 0 1 2 3 4 5"]);
 }
 

@@ -13,7 +13,7 @@ use stormglass_async::{AsyncProcess, race};
 use stormglass_core::prelude::*;
 use stormglass_explore::internal::catch_located;
 use stormglass_kernel::internal::Director;
-use stormglass_plan::fault::OpenFault;
+use stormglass_plan::fault::Fault;
 use stormglass_plan::internal::script::{self, verbs};
 use stormglass_plan::scenario::Scenario;
 
@@ -95,7 +95,7 @@ impl<M: Message, O: Value, R: Value> Script<M, O, R> {
 
     /// Begins any [fault](stormglass_plan::fault), except a surge or a hot key. If it destroys data, no check is excused for that.
     #[track_caller]
-    pub fn inject(&self, fault: impl Into<OpenFault>) -> ActiveFault<M, O, R> {
+    pub fn inject(&self, fault: impl Into<Fault>) -> ActiveFault<M, O, R> {
         self.begin("inject", fault.into())
     }
 
@@ -155,7 +155,7 @@ impl<M: Message, O: Value, R: Value> Script<M, O, R> {
     }
 
     #[track_caller]
-    fn begin(&self, verb: &'static str, fault: OpenFault) -> ActiveFault<M, O, R> {
+    fn begin(&self, verb: &'static str, fault: Fault) -> ActiveFault<M, O, R> {
         let place = Location::caller();
         self.stage
             .change(place, move |director| director.steps().inject(fault, None, name(verb, place)).map(drop));

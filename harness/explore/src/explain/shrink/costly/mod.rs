@@ -45,8 +45,8 @@ use stormglass_core::numbered::sort_by_key;
 use stormglass_core::random::Seed;
 use stormglass_core::time::{Duration, Time};
 use stormglass_plan::boot;
-use stormglass_plan::kind::OpenKind;
-use stormglass_plan::plan::{OpenPlan, OpenPlannedFault};
+use stormglass_plan::kind::Kind;
+use stormglass_plan::plan::{Plan, PlannedFault};
 use stormglass_subject::AnySystem;
 
 pub(crate) use observed::Observed;
@@ -82,13 +82,13 @@ const MARGINS: [Duration; 2] = [Duration::from_millis(1), Duration::from_secs(1)
 
 /// Runs a plan, and tells what has happened. Nothing is known about a run that has panicked.
 pub(crate) type Observe<'o> =
-    &'o (dyn Fn(&Arc<OpenPlan>, &mut Checkpoints) -> (Attempt, Option<Observed>) + Sync);
+    &'o (dyn Fn(&Arc<Plan>, &mut Checkpoints) -> (Attempt, Option<Observed>) + Sync);
 
 /// A failing plan, with its system and its run.
 pub(crate) struct Failure<'f> {
     pub(crate) subject: &'f dyn AnySystem,
     pub(crate) facts: Facts,
-    pub(crate) plan: OpenPlan,
+    pub(crate) plan: Plan,
     /// Whether it is a try of the search, which has hardly a fault to remove. It gets few runs, and no further boot.
     pub(crate) is_short: bool,
     pub(crate) premise: &'f Premise,
@@ -147,7 +147,7 @@ pub(crate) fn shrink(
             let Search { best, finding, runs, cut_short, .. } = costly.search;
             let ended = cut_short.filter(|&reason| reason == EndReason::Stopped).or(ended);
             Some(Smallest {
-                plan: OpenPlan::clone(&best).into(),
+                plan: Plan::clone(&best).into(),
                 finding,
                 runs,
                 ended: ended.unwrap_or(EndReason::Minimal),
@@ -160,11 +160,11 @@ pub(crate) fn shrink(
 struct ObservingTrial<'t> {
     observe: Observe<'t>,
     original_work: u64,
-    runs: Mutex<Vec<(Arc<OpenPlan>, Observed)>>,
+    runs: Mutex<Vec<(Arc<Plan>, Observed)>>,
 }
 
 impl ObservingTrial<'_> {
-    fn attempt(&self, plan: &Arc<OpenPlan>, checkpoints: &mut Checkpoints) -> Attempt {
+    fn attempt(&self, plan: &Arc<Plan>, checkpoints: &mut Checkpoints) -> Attempt {
         let (Attempt { finding, work }, observed) = (self.observe)(plan, checkpoints);
         let mut runs = self.runs.lock().unwrap_or_else(PoisonError::into_inner);
         runs.extend(observed.map(|observed| (plan.clone(), observed)));
@@ -174,7 +174,7 @@ impl ObservingTrial<'_> {
     }
 
     /// Ask only for plans that the search has counted. Whether another one has run depends on the number of jobs.
-    fn observed(&self, plan: &OpenPlan) -> Option<Observed> {
+    fn observed(&self, plan: &Plan) -> Option<Observed> {
         let runs = self.runs.lock().unwrap_or_else(PoisonError::into_inner);
         runs.iter().rfind(|(known, _)| **known == *plan).map(|(_, observed)| observed.clone())
     }
@@ -185,7 +185,7 @@ struct CostlySearch<'s> {
     trial: &'s ObservingTrial<'s>,
     subject: &'s dyn AnySystem,
     /// The candidates that have run.
-    tried: Vec<Arc<OpenPlan>>,
+    tried: Vec<Arc<Plan>>,
     /// When the system had started in the original run.
     started: Time,
     /// Whether candidates that begin alike share their boot.
@@ -207,7 +207,7 @@ impl CostlySearch<'_> {
             _ if check == "availability" || check == "vacuity" => {}
             Some(at) => {
                 let ends = MARGINS.into_iter().map(|margin| at + margin).filter(|&earlier| earlier < end);
-                let candidates: Vec<OpenPlan> = ends.map(|end| ending(&best, end)).collect();
+                let candidates: Vec<Plan> = ends.map(|end| ending(&best, end)).collect();
                 let is_last = candidates.len() < MARGINS.len();
                 self.keeps_timeline |= !self.first(candidates) && !is_last;
             }
@@ -229,7 +229,7 @@ impl CostlySearch<'_> {
         let (best, sketch) = (self.search.best.clone(), self.sketch());
         let without_later = |moment: Time| {
             let is_later = |id| sketch.faults().iter().all(|it| it.id != id || it.at > moment + AFTERMATH);
-            let mut plan = OpenPlan::clone(&best);
+            let mut plan = Plan::clone(&best);
             plan.faults.retain(|fault| !is_later(fault.id));
             (plan.faults.len() + FEW_FAULTS <= best.faults.len()).then_some(plan)
         };
@@ -256,11 +256,11 @@ impl CostlySearch<'_> {
         sort_by_key(&mut faults, |fault| {
             matches!(
                 fault.inject.kind(),
-                OpenKind::Slow | OpenKind::SlowDisk | OpenKind::SlowLink | OpenKind::Delay | OpenKind::Loss
+                Kind::Slow | Kind::SlowDisk | Kind::SlowLink | Kind::Delay | Kind::Loss
             )
         });
-        let alone = |fault: OpenPlannedFault| {
-            let mut plan = OpenPlan::clone(&best);
+        let alone = |fault: PlannedFault| {
+            let mut plan = Plan::clone(&best);
             let is_near = |at: Time| at <= fault.until + AFTERMATH && fault.at <= at + AFTERMATH * 4;
             if plan.order.is_empty()
                 && plan.waits.is_empty()
@@ -307,7 +307,7 @@ impl CostlySearch<'_> {
     }
 
     /// The witness with each of these numbers of faults, and then with what has connected its clients. The first guess is last.
-    fn guesses(&self, sketch: &Sketch, suspects: &Suspects, faults: &[usize]) -> Vec<(OpenPlan, Selection)> {
+    fn guesses(&self, sketch: &Sketch, suspects: &Suspects, faults: &[usize]) -> Vec<(Plan, Selection)> {
         // A violation that depends on the phases needs more than its witness, unless a later read reveals it.
         let has_witness =
             !sketch.witness().is_empty() && (!self.keeps_timeline || !sketch.revealing().is_empty());
@@ -326,7 +326,7 @@ impl CostlySearch<'_> {
             all.extend([(other, kept.clone()), (plan, kept)]);
         }
         all.push((self.candidate(sketch, &connected, Style::Faithful), connected));
-        let mut new: Vec<(OpenPlan, Selection)> = Vec::new();
+        let mut new: Vec<(Plan, Selection)> = Vec::new();
         for guess in all.into_iter().filter(|(_, kept)| suspects.is_smaller(kept)) {
             if !new.contains(&guess) {
                 new.insert(0, guess);
@@ -335,11 +335,11 @@ impl CostlySearch<'_> {
         new
     }
 
-    fn candidate(&self, sketch: &Sketch, kept: &Selection, style: Style) -> OpenPlan {
+    fn candidate(&self, sketch: &Sketch, kept: &Selection, style: Style) -> Plan {
         self.behind_boot(sketch.plan(kept, style, self.ready()))
     }
 
-    fn behind_boot(&self, plan: OpenPlan) -> OpenPlan {
+    fn behind_boot(&self, plan: Plan) -> Plan {
         let mut plan = self.search.premise.restore(plan);
         if self.has_boots {
             plan.end_boot_at(plan.faults.first().map_or(self.started, |fault| fault.at.min(self.started)));
@@ -357,11 +357,11 @@ impl CostlySearch<'_> {
     }
 
     fn last_change(&self) -> Option<Time> {
-        self.subject.last_fixed_time(&OpenPlan::clone(&self.search.best).into())
+        self.subject.last_fixed_time(&Plan::clone(&self.search.best).into())
     }
 
     /// Runs a candidate. If it passes, corrects its trigger. Returns whether there is a new best plan.
-    fn first_or_aimed_again(&mut self, sketch: &Sketch, mut candidate: OpenPlan) -> bool {
+    fn first_or_aimed_again(&mut self, sketch: &Sketch, mut candidate: Plan) -> bool {
         for _ in 0..AIMS {
             if self.first(vec![candidate.clone()]) {
                 return true;
@@ -375,7 +375,7 @@ impl CostlySearch<'_> {
     }
 
     /// The plan under its own seed if it has not run yet, or else under the first seed under which it has not.
-    fn with_new_seed(&self, mut plan: OpenPlan, others: &[OpenPlan]) -> OpenPlan {
+    fn with_new_seed(&self, mut plan: Plan, others: &[Plan]) -> Plan {
         let mut seeds = 0..;
         while self.has_tried(&plan) || others.contains(&plan) {
             plan.seed = Seed(seeds.next().expect("the range has no end"));
@@ -384,7 +384,7 @@ impl CostlySearch<'_> {
     }
 
     /// Runs the candidates that are new, in order, until one fails. Returns whether there is a new best plan.
-    fn first(&mut self, mut candidates: Vec<OpenPlan>) -> bool {
+    fn first(&mut self, mut candidates: Vec<Plan>) -> bool {
         candidates.dedup();
         candidates.retain(|plan| !self.has_tried(plan));
         let found = self.search.first(candidates.iter().cloned());
@@ -393,7 +393,7 @@ impl CostlySearch<'_> {
         found.is_some()
     }
 
-    fn has_tried(&self, plan: &OpenPlan) -> bool {
+    fn has_tried(&self, plan: &Plan) -> bool {
         self.tried.iter().any(|tried| **tried == *plan)
     }
 

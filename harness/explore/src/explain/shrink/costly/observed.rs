@@ -7,8 +7,8 @@ use stormglass_core::time::Time;
 use stormglass_core::verdict::Violation;
 use stormglass_kernel::{Answer, Preempted};
 use stormglass_plan::engine::InjectedFault;
-use stormglass_plan::fault::OpenFault;
-use stormglass_plan::plan::OpenPlan;
+use stormglass_plan::fault::Fault;
+use stormglass_plan::plan::Plan;
 use stormglass_subject::FinishedRun;
 
 use crate::judging::JudgedRun;
@@ -47,7 +47,7 @@ pub(super) struct ObservedFault {
 impl Observed {
     /// `ids` has the id in the plan for each operation of the history.
     pub(crate) fn new(
-        plan: &OpenPlan,
+        plan: &Plan,
         judged: &JudgedRun,
         ids: &[Option<u64>],
         (answers, preemptions): (&[Answer], Vec<Preempted>),
@@ -80,7 +80,7 @@ impl Observed {
 }
 
 impl ObservedFault {
-    fn new(plan: &OpenPlan, run: &FinishedRun, injected: &InjectedFault) -> ObservedFault {
+    fn new(plan: &Plan, run: &FinishedRun, injected: &InjectedFault) -> ObservedFault {
         let nodes: Vec<NodeId> =
             injected.on.iter().filter_map(|&host| plan.cluster.address_at(host).node()).collect();
         let mut earlier = run.leadership.iter().rev().filter(|change| change.at <= injected.at);
@@ -92,7 +92,7 @@ impl ObservedFault {
         let down = downs.find(|down| down.from >= injected.at && nodes.contains(&down.node));
         // Some effects are counted only when a fault ends. A paused program misses its own timers, which no count shows.
         let is_counted =
-            injected.until.is_some() && !matches!(plan.faults[injected.fault].inject, OpenFault::Pause(_));
+            injected.until.is_some() && !matches!(plan.faults[injected.fault].inject, Fault::Pause(_));
         ObservedFault {
             at: injected.at,
             hit_leader: leader.is_some_and(|leader| nodes == [leader]),

@@ -1,7 +1,7 @@
 //! Makes a small plan easier to read, with a few runs beyond the budget.
 
 use stormglass_core::time::{Duration, Time};
-use stormglass_plan::plan::{Disks, Network, OpenPlan};
+use stormglass_plan::plan::{Disks, Network, Plan};
 
 use super::sketch::Style;
 use super::timing::{gaps, shortened, with_end};
@@ -47,7 +47,7 @@ impl CostlySearch<'_> {
     fn remove_unused(&mut self) {
         let sketch = self.sketch();
         if sketch.has_unused() {
-            let mut plan = OpenPlan::clone(&self.search.best);
+            let mut plan = Plan::clone(&self.search.best);
             plan.operations
                 .retain(|operation| sketch.operations().iter().any(|used| used.id == operation.id));
             plan.faults.retain(|fault| sketch.faults().iter().any(|used| used.id == fault.id));
@@ -57,7 +57,7 @@ impl CostlySearch<'_> {
 
     /// Lets a fault wait for an answer if none does yet, so that the plan still fails after small changes of the system.
     fn anchor(&mut self) {
-        let has_trigger = |plan: &OpenPlan| plan.faults.iter().any(|fault| fault.after.is_some());
+        let has_trigger = |plan: &Plan| plan.faults.iter().any(|fault| fault.after.is_some());
         let sketch = self.sketch();
         let plan = self.candidate(&sketch, &sketch.everything(), Style::Robust);
         if has_trigger(&plan) && !has_trigger(&self.search.best) {
@@ -84,8 +84,8 @@ impl CostlySearch<'_> {
 
     /// Replaces the network and the disks by the usual ones, so that those that stay belong to the cause.
     fn remove_noise(&mut self) {
-        let network = |plan: &mut OpenPlan| (plan.network, plan.quiet_end) = (Network::default(), false);
-        let disk = |plan: &mut OpenPlan| plan.disk = Disks::default();
+        let network = |plan: &mut Plan| (plan.network, plan.quiet_end) = (Network::default(), false);
+        let disk = |plan: &mut Plan| plan.disk = Disks::default();
         let best = self.search.best.clone();
         let (without_network, without_disk) = (changed(&*best, network), changed(&*best, disk));
         if !self.first_or_reseeded(changed(&without_network, disk)) {
@@ -111,7 +111,7 @@ impl CostlySearch<'_> {
     }
 
     /// Runs a candidate, and again under another seed if it passes. Returns whether there is a new best plan.
-    fn first_or_reseeded(&mut self, plan: OpenPlan) -> bool {
+    fn first_or_reseeded(&mut self, plan: Plan) -> bool {
         let other = self.with_new_seed(plan.clone(), std::slice::from_ref(&plan));
         plan != *self.search.best && self.first(vec![plan, other])
     }
@@ -123,7 +123,7 @@ impl CostlySearch<'_> {
             gaps(&best, ready)
                 .into_iter()
                 .rev()
-                .fold(OpenPlan::clone(&best), |plan, gap| shortened(&plan, gap, most))
+                .fold(Plan::clone(&best), |plan, gap| shortened(&plan, gap, most))
         };
         if self.first(GAPS.map(squeezed).to_vec()) {
             return;

@@ -6,8 +6,8 @@
 use stormglass_core::numbered::sort_by_key;
 use stormglass_core::time::{Duration, Time};
 use stormglass_kernel::Preempted;
-use stormglass_plan::fault::OpenFault;
-use stormglass_plan::plan::{OpenPlan, PlannedOperation, Timeline};
+use stormglass_plan::fault::Fault;
+use stormglass_plan::plan::{Plan, PlannedOperation, Timeline};
 
 use super::sketch::{Element, Sketch, Style};
 use super::suspects::Suspects;
@@ -39,7 +39,7 @@ impl CostlySearch<'_> {
     pub(super) fn narrow_preemptions(&mut self) {
         let best = self.search.best.clone();
         let candidates = suspects(&self.sketch()).into_iter().map(|preempted| {
-            let mut plan = OpenPlan::clone(&best);
+            let mut plan = Plan::clone(&best);
             narrow(&mut plan, preempted, preempted.until.since(preempted.at));
             plan
         });
@@ -67,7 +67,7 @@ fn suspects(sketch: &Sketch) -> Vec<Preempted> {
 }
 
 /// A candidate with four steps: the operations before the hold, the one that is `held`, those that overtake it, and the later ones.
-fn alone(sketch: &Sketch, preempted: Preempted, held: u64, ready: Time) -> OpenPlan {
+fn alone(sketch: &Sketch, preempted: Preempted, held: u64, ready: Time) -> Plan {
     let step = |it: &PlannedOperation| match served(sketch, it) {
         _ if it.id == held => 1,
         at if at < preempted.at => 0,
@@ -106,9 +106,9 @@ fn alone(sketch: &Sketch, preempted: Preempted, held: u64, ready: Time) -> OpenP
     plan
 }
 
-fn narrow(plan: &mut OpenPlan, preempted: Preempted, hold: Duration) {
+fn narrow(plan: &mut Plan, preempted: Preempted, hold: Duration) {
     for fault in plan.faults.iter_mut().filter(|fault| fault.id == preempted.fault) {
-        if let OpenFault::Preempt(preempt) = &mut fault.inject {
+        if let Fault::Preempt(preempt) = &mut fault.inject {
             (preempt.place, preempt.hold) = (Some(preempted.place), hold);
         }
     }

@@ -7,8 +7,8 @@ use std::collections::{BTreeMap, BTreeSet};
 use stormglass_core::numbered::sort_by_key;
 use stormglass_core::time::{Duration, Time};
 use stormglass_kernel::{Answer, Preempted};
-use stormglass_plan::fault::{Crash, OpenFault};
-use stormglass_plan::plan::{OpenPlan, OpenPlannedFault, PlannedOperation};
+use stormglass_plan::fault::{Crash, Fault};
+use stormglass_plan::plan::{Plan, PlannedFault, PlannedOperation};
 
 use super::observed::{Observed, ObservedFault};
 use super::timing::{stops_nodes, with_end};
@@ -48,11 +48,11 @@ pub(super) enum Style {
 
 pub(super) struct Sketch {
     /// The best plan with the real times of its operations and faults.
-    pinned: OpenPlan,
+    pinned: Plan,
     /// The crashes of the best plan that wait for a position in a step.
-    positioned: Vec<OpenPlannedFault>,
+    positioned: Vec<PlannedFault>,
     /// The faults of the best plan that wait for an event of a node.
-    waiting: Vec<OpenPlannedFault>,
+    waiting: Vec<PlannedFault>,
     /// The number of operations and faults that had not begun at the violation. No candidate has them.
     unused: usize,
     conflicting: Vec<u64>,
@@ -66,14 +66,14 @@ pub(super) struct Sketch {
 
 impl Sketch {
     pub(super) fn new(
-        best: &OpenPlan,
+        best: &Plan,
         finding: &Finding,
         observed: Option<Observed>,
         keeps_timeline: bool,
     ) -> Sketch {
         let violated = finding.at.unwrap_or(best.timeline.end);
-        let is_positioned = |fault: &&OpenPlannedFault| {
-            matches!(fault.inject, OpenFault::Crash(Crash { after_effects: Some(_), .. }))
+        let is_positioned = |fault: &&PlannedFault| {
+            matches!(fault.inject, Fault::Crash(Crash { after_effects: Some(_), .. }))
         };
         let mut pinned = best.clone();
         if let Some(observed) = &observed {
@@ -112,7 +112,7 @@ impl Sketch {
         &self.pinned.operations
     }
 
-    pub(super) fn faults(&self) -> &[OpenPlannedFault] {
+    pub(super) fn faults(&self) -> &[PlannedFault] {
         &self.pinned.faults
     }
 
@@ -191,7 +191,7 @@ impl Sketch {
     }
 
     /// A candidate with these elements. Before the time `ready`, the system may still be starting.
-    pub(super) fn plan(&self, kept: &Selection, style: Style, ready: Time) -> OpenPlan {
+    pub(super) fn plan(&self, kept: &Selection, style: Style, ready: Time) -> Plan {
         let mut plan = self.pinned.clone();
         plan.operations.retain(|operation| kept.contains(&Element::Operation(operation.id)));
         plan.faults.retain(|fault| kept.contains(&Element::Fault(fault.id)));
@@ -237,7 +237,7 @@ impl Sketch {
     }
 
     /// The same candidate, but the first client of the witness invokes all of it.
-    pub(super) fn with_one_client(&self, candidate: &OpenPlan) -> OpenPlan {
+    pub(super) fn with_one_client(&self, candidate: &Plan) -> Plan {
         let (mut plan, mut first) = (candidate.clone(), None);
         for operation in plan.operations.iter_mut().filter(|it| self.witness().contains(&it.id)) {
             operation.client = *first.get_or_insert(operation.client);
@@ -247,13 +247,13 @@ impl Sketch {
 
     /// Lets each operation of the witness that began soon after another one had ended begin at once then. With less load, that one ends
     /// at another time, and a fixed time would miss the moment after it. A faithful candidate only keeps the order that it has.
-    fn chain(&self, plan: &mut OpenPlan, style: Style) {
+    fn chain(&self, plan: &mut Plan, style: Style) {
         let invoked: Vec<(u64, Time)> = plan.operations.iter().map(|it| (it.id, it.at)).collect();
         for (index, &(id, at)) in invoked.iter().enumerate() {
             let ended = |other: usize| Some((self.completed(invoked[other].0)?.0, other));
             // A crash needs the time before it, in which writes become durable, and the time after it, in which its node restarts.
             let is_calm = |&(end, other): &(Time, usize)| {
-                let disturbs = |fault: &OpenPlannedFault| {
+                let disturbs = |fault: &PlannedFault| {
                     (end..=at).contains(&fault.at)
                         || stops_nodes(&fault.inject) && fault.at >= invoked[other].1
                 };
@@ -301,9 +301,9 @@ impl Sketch {
 }
 
 /// Gives a fault the times that it really had. A crash that waited for a position of its only node happens just after that step.
-fn pin(fault: &mut OpenPlannedFault, begun: &ObservedFault, heal: Time) {
+fn pin(fault: &mut PlannedFault, begun: &ObservedFault, heal: Time) {
     (fault.at, fault.until) = (begun.at, (begun.at + fault.until.since(fault.at)).min(heal));
-    if let OpenFault::Crash(Crash { after_effects: effects @ Some(_), .. }) = &mut fault.inject
+    if let Fault::Crash(Crash { after_effects: effects @ Some(_), .. }) = &mut fault.inject
         && let (Some(crashed), [_]) = (begun.crashed, &begun.nodes[..])
     {
         fault.at = (crashed + Duration::from_nanos(1)).min(fault.until);

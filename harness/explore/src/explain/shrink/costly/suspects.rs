@@ -6,7 +6,7 @@
 use stormglass_core::numbered::sort_by;
 use stormglass_core::sorted::SortedMap;
 use stormglass_core::time::{Duration, Time};
-use stormglass_plan::plan::{OpenPlannedFault, PlannedOperation};
+use stormglass_plan::plan::{PlannedFault, PlannedOperation};
 
 use super::sketch::{Element, Selection, Sketch};
 
@@ -67,7 +67,7 @@ impl Suspects {
         let sources: Vec<u64> = sketch.sources().chain(sketch.revealing()).chain(sketch.held()).collect();
         let connecting = sketch.connecting();
         let mut groups: SortedMap<Group, Vec<(Duration, Element)>> = SortedMap::new();
-        for OpenPlannedFault { id, at, until, .. } in sketch.faults() {
+        for PlannedFault { id, at, until, .. } in sketch.faults() {
             let group = if sketch.is_idle(*id) { Group::IdleFault } else { Group::Fault };
             groups.entry(group).or_default().push((distance(&moments, *at, *until), Element::Fault(*id)));
         }

@@ -1,9 +1,9 @@
 //! Moves the events of a plan in time.
 
 use stormglass_core::time::{Duration, Time};
-use stormglass_plan::fault::OpenFault;
+use stormglass_plan::fault::Fault;
 use stormglass_plan::kind::Family;
-use stormglass_plan::plan::{OpenPlan, Timeline};
+use stormglass_plan::plan::{Plan, Timeline};
 
 use crate::explain::shrink::pass::{earlier, ending};
 
@@ -13,7 +13,7 @@ const MOVED_GAP: Duration = Duration::from_millis(100);
 const RECOVERY: Duration = Duration::from_secs(3);
 
 /// Moves the operations of the boot behind it, so that all such plans share one boot. Everything else makes room.
-pub(super) fn after_boot(mut plan: OpenPlan) -> OpenPlan {
+pub(super) fn after_boot(mut plan: Plan) -> Plan {
     let Some(booted) = plan.boot.as_ref().map(|boot| boot.until) else { return plan };
     let (early, mut next) = (plan.operations.partition_point(|operation| operation.at < booted), booted);
     for index in 0..early {
@@ -27,7 +27,7 @@ pub(super) fn after_boot(mut plan: OpenPlan) -> OpenPlan {
 
 /// Delays the operations after the last fault that stops a node. They may have been the first ones that the restarted node could serve,
 /// and in another run it needs longer.
-pub(super) fn with_time_to_recover(mut plan: OpenPlan) -> OpenPlan {
+pub(super) fn with_time_to_recover(mut plan: Plan) -> Plan {
     if let Some(last) = plan.faults.iter().filter(|fault| stops_nodes(&fault.inject)).map(|it| it.until).max()
     {
         let earlier = plan.operations.partition_point(|operation| operation.at <= last);
@@ -37,7 +37,7 @@ pub(super) fn with_time_to_recover(mut plan: OpenPlan) -> OpenPlan {
 }
 
 /// Delays the operations from this index on, and the faults and the ends of phases from this time on.
-fn delay(plan: &mut OpenPlan, index: usize, from: Time, by: Duration) {
+fn delay(plan: &mut Plan, index: usize, from: Time, by: Duration) {
     let Timeline { chaos, heal, settle, end, .. } = &mut plan.timeline;
     let faults = plan.faults.iter_mut().flat_map(|fault| [&mut fault.at, &mut fault.until]);
     [chaos, heal, settle, end]
@@ -49,7 +49,7 @@ fn delay(plan: &mut OpenPlan, index: usize, from: Time, by: Duration) {
 }
 
 /// The same without moving anything else, if the boot has only a few operations, and there is room for them after it.
-pub(super) fn into_gap_after_boot(mut plan: OpenPlan) -> OpenPlan {
+pub(super) fn into_gap_after_boot(mut plan: Plan) -> Plan {
     let Some(booted) = plan.boot.as_ref().map(|boot| boot.until) else { return plan };
     let early = plan.operations.partition_point(|operation| operation.at < booted);
     let next = [plan.operations.get(early).map(|it| it.at), plan.faults.first().map(|it| it.at)];
@@ -60,7 +60,7 @@ pub(super) fn into_gap_after_boot(mut plan: OpenPlan) -> OpenPlan {
 }
 
 /// The times between two planned events from `ready` on, in order. The last operation keeps its time until the end of the run.
-pub(super) fn gaps(plan: &OpenPlan, ready: Time) -> Vec<(Time, Time)> {
+pub(super) fn gaps(plan: &Plan, ready: Time) -> Vec<(Time, Time)> {
     let mut times: Vec<Time> = plan.operations.iter().map(|operation| operation.at).collect();
     times.extend(plan.faults.iter().flat_map(|fault| [fault.at, fault.until]));
     times.retain(|&time| time > ready && time < plan.timeline.end);
@@ -70,12 +70,12 @@ pub(super) fn gaps(plan: &OpenPlan, ready: Time) -> Vec<(Time, Time)> {
 }
 
 /// The same plan, but this gap lasts at most for the time `most`.
-pub(super) fn shortened(plan: &OpenPlan, (from, until): (Time, Time), most: Duration) -> OpenPlan {
+pub(super) fn shortened(plan: &Plan, (from, until): (Time, Time), most: Duration) -> Plan {
     earlier(plan, from + most, until.since(from).saturating_sub(most))
 }
 
 /// The same plan, but the run ends at `end`. The phases and faults that lasted until the old end last until the new one.
-pub(super) fn with_end(plan: &OpenPlan, end: Time) -> OpenPlan {
+pub(super) fn with_end(plan: &Plan, end: Time) -> Plan {
     let mut plan = plan.clone();
     let (old, timeline) = (plan.timeline.end, &mut plan.timeline);
     let phases = [
@@ -92,11 +92,11 @@ pub(super) fn with_end(plan: &OpenPlan, end: Time) -> OpenPlan {
     ending(&plan, end)
 }
 
-pub(super) fn stops_nodes(fault: &OpenFault) -> bool {
-    matches!(fault, OpenFault::RegionOutage(_) | OpenFault::ZoneOutage(_))
+pub(super) fn stops_nodes(fault: &Fault) -> bool {
+    matches!(fault, Fault::RegionOutage(_) | Fault::ZoneOutage(_))
         || (fault.kind().family() == Family::Process
             && !matches!(
                 fault,
-                OpenFault::Slow(_) | OpenFault::ShortIo(_) | OpenFault::Preempt(_) | OpenFault::BadLookups(_)
+                Fault::Slow(_) | Fault::ShortIo(_) | Fault::Preempt(_) | Fault::BadLookups(_)
             ))
 }

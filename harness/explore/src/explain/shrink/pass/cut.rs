@@ -1,7 +1,7 @@
 //! Ends the run at the violation, which removes everything planned after it.
 
 use stormglass_core::time::{Duration, Time};
-use stormglass_plan::plan::{OpenPlan, Timeline};
+use stormglass_plan::plan::{Plan, Timeline};
 
 use crate::explain::shrink::search::Search;
 
@@ -40,7 +40,7 @@ pub(in crate::explain::shrink) fn cut(search: &mut Search<'_>) {
 }
 
 /// The same plan, but the run ends at `end`.
-pub(crate) fn ending(plan: &OpenPlan, end: Time) -> OpenPlan {
+pub(crate) fn ending(plan: &Plan, end: Time) -> Plan {
     let mut plan = plan.clone();
     let Timeline { warm_up, chaos, heal, settle, .. } = plan.timeline;
     let [warm_up, chaos, heal, settle] = [warm_up, chaos, heal, settle].map(|phase| phase.min(end));

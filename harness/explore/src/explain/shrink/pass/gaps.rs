@@ -2,7 +2,7 @@
 
 use stormglass_core::sorted::SortedSet;
 use stormglass_core::time::{Duration, Time};
-use stormglass_plan::plan::{OpenPlan, Timeline};
+use stormglass_plan::plan::{Plan, Timeline};
 
 use crate::explain::shrink::search::Search;
 
@@ -37,7 +37,7 @@ pub(super) fn shorten(search: &mut Search<'_>) {
 }
 
 /// The longest gap between two planned events that has not been tried without success.
-fn longest_gap(plan: &OpenPlan, tried: &SortedSet<Duration>) -> Option<(Time, Time)> {
+fn longest_gap(plan: &Plan, tried: &SortedSet<Duration>) -> Option<(Time, Time)> {
     let Timeline { warm_up, chaos, heal, settle, end } = plan.timeline;
     let mut times: SortedSet<Time> = SortedSet::from([Time::ZERO, warm_up, chaos, heal, settle, end]);
     times.extend(plan.operations.iter().map(|operation| operation.at));
@@ -52,7 +52,7 @@ fn longest_gap(plan: &OpenPlan, tried: &SortedSet<Duration>) -> Option<(Time, Ti
 }
 
 /// The same plan, but everything after `from` happens earlier by `by`, though not before `from`.
-pub(in crate::explain::shrink) fn earlier(plan: &OpenPlan, from: Time, by: Duration) -> OpenPlan {
+pub(in crate::explain::shrink) fn earlier(plan: &Plan, from: Time, by: Duration) -> Plan {
     let moved = |at: Time| {
         if at <= from { at } else { (Time::ZERO + at.since(Time::ZERO).saturating_sub(by)).max(from) }
     };

@@ -3,8 +3,8 @@
 use stormglass_core::cluster::Cluster;
 use stormglass_core::id::{Address, ClientId, NodeId};
 use stormglass_core::sorted::SortedSet;
-use stormglass_plan::fault::{OpenFault, Target};
-use stormglass_plan::plan::OpenPlan;
+use stormglass_plan::fault::{Fault, Target};
+use stormglass_plan::plan::Plan;
 
 use super::changed;
 use crate::explain::shrink::search::Search;
@@ -43,7 +43,7 @@ fn clients(search: &mut Search<'_>) {
 }
 
 /// The same plan, but the clients with operations are the first ones.
-pub(in crate::explain::shrink) fn packed(plan: &OpenPlan) -> OpenPlan {
+pub(in crate::explain::shrink) fn packed(plan: &Plan) -> Plan {
     let used: SortedSet<u32> = plan.operations.iter().map(|operation| operation.client.0).collect();
     let active: Vec<u32> = used.iter().copied().collect();
     renamed(plan, |client| {
@@ -52,12 +52,12 @@ pub(in crate::explain::shrink) fn packed(plan: &OpenPlan) -> OpenPlan {
 }
 
 /// Removes the clients after the last one with an operation.
-pub(in crate::explain::shrink) fn without_idle_clients(plan: &OpenPlan) -> OpenPlan {
+pub(in crate::explain::shrink) fn without_idle_clients(plan: &Plan) -> Plan {
     let count = plan.operations.iter().map(|operation| operation.client.0 + 1).max().unwrap_or(0);
     with_clients(plan.clone(), count)
 }
 
-pub(in crate::explain::shrink) fn renamed(plan: &OpenPlan, name: impl Fn(u32) -> u32) -> OpenPlan {
+pub(in crate::explain::shrink) fn renamed(plan: &Plan, name: impl Fn(u32) -> u32) -> Plan {
     let mut plan = plan.clone();
     for operation in &mut plan.operations {
         operation.client = ClientId(name(operation.client.0));
@@ -65,7 +65,7 @@ pub(in crate::explain::shrink) fn renamed(plan: &OpenPlan, name: impl Fn(u32) ->
     plan
 }
 
-fn with_clients(mut plan: OpenPlan, count: u32) -> OpenPlan {
+fn with_clients(mut plan: Plan, count: u32) -> Plan {
     let before = plan.cluster.clients().count();
     for index in (count as usize..before).rev() {
         let member = plan.cluster.nodes().len() + index;
@@ -101,7 +101,7 @@ fn nodes(search: &mut Search<'_>) {
     }
 }
 
-fn without(plan: &OpenPlan, removed: &[NodeId]) -> OpenPlan {
+fn without(plan: &Plan, removed: &[NodeId]) -> Plan {
     let mut plan = plan.clone();
     for &node in removed {
         if let Some(member) = plan.cluster.index_of(node.into()) {
@@ -121,7 +121,7 @@ fn without(plan: &OpenPlan, removed: &[NodeId]) -> OpenPlan {
 }
 
 /// Removes these nodes from the targets of the fault.
-fn remove_nodes(fault: &mut OpenFault, removed: &[NodeId]) {
+fn remove_nodes(fault: &mut Fault, removed: &[NodeId]) {
     for target in fault.targets_mut() {
         if let Target::Nodes(nodes) = target {
             nodes.retain(|node| !removed.contains(node));
@@ -130,7 +130,7 @@ fn remove_nodes(fault: &mut OpenFault, removed: &[NodeId]) {
 }
 
 /// Removes the member with this index from its region.
-fn leave_region(plan: &mut OpenPlan, member: usize) {
+fn leave_region(plan: &mut Plan, member: usize) {
     let nodes = plan.cluster.nodes().len();
     let Some(topology) = &mut plan.topology else { return };
     let Some(place) = topology.places().get(member).copied() else { return };

@@ -2,7 +2,7 @@
 
 use stormglass_core::time::Duration;
 use stormglass_plan::fault::Target;
-use stormglass_plan::plan::{OpenPlan, OpenPlannedFault};
+use stormglass_plan::plan::{Plan, PlannedFault};
 
 use super::changed;
 use super::weaker;
@@ -31,14 +31,14 @@ pub(in crate::explain::shrink) fn narrow(search: &mut Search<'_>) {
     }
 }
 
-fn with(plan: &OpenPlan, index: usize, fault: OpenPlannedFault) -> OpenPlan {
+fn with(plan: &Plan, index: usize, fault: PlannedFault) -> Plan {
     let mut plan = plan.clone();
     plan.faults[index] = fault;
     plan
 }
 
 /// The same fault for a part of its duration.
-fn shorter(fault: &OpenPlannedFault) -> impl Iterator<Item = OpenPlannedFault> + use<'_> {
+fn shorter(fault: &PlannedFault) -> impl Iterator<Item = PlannedFault> + use<'_> {
     let lasts = fault.until.since(fault.at);
     let parts = [lasts / 16, lasts / 4, lasts / 2].into_iter().filter(|&part| part >= SHORTEST);
     parts.map(|part| changed(fault, |it| it.until = fault.at + part))

@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use stormglass_plan::plan::{OpenPlan, PlannedOperation};
+use stormglass_plan::plan::{Plan, PlannedOperation};
 
 use super::changed;
 use crate::explain::shrink::ddmin;
@@ -33,6 +33,6 @@ fn guess(search: &mut Search<'_>) {
     search.first(befores.map(near));
 }
 
-fn keeping<'o>(whole: &Arc<OpenPlan>, operations: impl Iterator<Item = &'o PlannedOperation>) -> OpenPlan {
+fn keeping<'o>(whole: &Arc<Plan>, operations: impl Iterator<Item = &'o PlannedOperation>) -> Plan {
     changed(&**whole, |it| it.operations = operations.cloned().collect())
 }

@@ -4,7 +4,7 @@
 use stormglass_core::numbered::sort_by_key;
 use stormglass_core::sorted::SortedMap;
 use stormglass_core::time::Time;
-use stormglass_plan::plan::OpenPlan;
+use stormglass_plan::plan::Plan;
 
 use crate::explain::shrink::search::Search;
 
@@ -14,7 +14,7 @@ pub(in crate::explain::shrink) fn correct(search: &mut Search<'_>) {
     if invoked.is_empty() {
         return;
     }
-    let mut plan = OpenPlan::clone(&search.best);
+    let mut plan = Plan::clone(&search.best);
     plan.operations.retain_mut(|operation| {
         let at = invoked.get(&operation.id).copied();
         operation.at = at.unwrap_or(operation.at);

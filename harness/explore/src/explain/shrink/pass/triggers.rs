@@ -1,6 +1,6 @@
 //! Lets faults begin at their own times, or at an earlier event, if the violation does not need the event that they wait for.
 
-use stormglass_plan::plan::OpenPlan;
+use stormglass_plan::plan::Plan;
 use stormglass_plan::trigger::Trigger;
 
 use crate::explain::shrink::search::Search;
@@ -9,7 +9,7 @@ use crate::explain::shrink::search::Search;
 pub(super) fn simplify(search: &mut Search<'_>) {
     for index in 0..search.best.faults.len() {
         if search.best.faults[index].ends_after.is_some() {
-            let mut plan = OpenPlan::clone(&search.best);
+            let mut plan = Plan::clone(&search.best);
             plan.faults[index].ends_after = None;
             search.first(std::iter::once(plan));
         }
@@ -19,7 +19,7 @@ pub(super) fn simplify(search: &mut Search<'_>) {
         };
         let earlier = (1..nth.min(8)).map(|nth| Some(Trigger::event(kind, nth).delayed(delay)));
         search.first(std::iter::once(None).chain(earlier).map(|trigger| {
-            let mut plan = OpenPlan::clone(&best);
+            let mut plan = Plan::clone(&best);
             plan.faults[index].after = trigger;
             plan
         }));

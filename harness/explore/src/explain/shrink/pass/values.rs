@@ -5,7 +5,7 @@ use stormglass_core::id::NodeId;
 use stormglass_core::time::{Duration, Time};
 use stormglass_plan::fault::Target;
 use stormglass_plan::operation::Op;
-use stormglass_plan::plan::{OpenPlan, Timeline};
+use stormglass_plan::plan::{Plan, Timeline};
 
 use super::changed;
 use crate::explain::shrink::search::Search;
@@ -102,7 +102,7 @@ fn times(search: &mut Search<'_>) {
     }
 }
 
-pub(in crate::explain::shrink) fn rounded(plan: &OpenPlan, step: Duration) -> OpenPlan {
+pub(in crate::explain::shrink) fn rounded(plan: &Plan, step: Duration) -> Plan {
     let mut plan = plan.clone();
     for operation in &mut plan.operations {
         operation.at = floor(operation.at, step);

@@ -2,10 +2,10 @@
 
 use stormglass_core::id::NodeId;
 use stormglass_core::random::Ratio;
-use stormglass_plan::fault::{OpenFault, Target};
+use stormglass_plan::fault::{Fault, Target};
 
 /// Faults that do less than this one, in a cluster of these nodes, the simplest first. No step leads back, so repeated steps end.
-pub(super) fn weaker(fault: &OpenFault, nodes: &[NodeId]) -> Vec<OpenFault> {
+pub(super) fn weaker(fault: &Fault, nodes: &[NodeId]) -> Vec<Fault> {
     let mut found = fault.simpler();
     found.extend(narrower(fault, nodes));
     found.extend(certain(fault));
@@ -23,7 +23,7 @@ pub(super) fn weaker(fault: &OpenFault, nodes: &[NodeId]) -> Vec<OpenFault> {
 }
 
 /// The same fault on the messages from one node, or to one.
-fn narrower(fault: &OpenFault, nodes: &[NodeId]) -> Vec<OpenFault> {
+fn narrower(fault: &Fault, nodes: &[NodeId]) -> Vec<Fault> {
     let all = |(_, (field, target)): &(usize, (&str, Target))| {
         ["from", "to"].contains(field) && *target == Target::All
     };
@@ -33,14 +33,14 @@ fn narrower(fault: &OpenFault, nodes: &[NodeId]) -> Vec<OpenFault> {
 }
 
 /// The same fault with another target.
-fn aimed(fault: &OpenFault, place: usize, target: Target) -> OpenFault {
+fn aimed(fault: &Fault, place: usize, target: Target) -> Fault {
     let mut aimed = fault.clone();
     *aimed.targets_mut().swap_remove(place) = target;
     aimed
 }
 
 /// The same fault without randomness: it affects everything that it can. That is more, but easier to explain.
-fn certain(fault: &OpenFault) -> Option<OpenFault> {
+fn certain(fault: &Fault) -> Option<Fault> {
     let mut certain = fault.clone();
     *certain.rate_mut()? = Ratio::ONE;
     (certain != *fault).then_some(certain)

@@ -4,7 +4,7 @@
 //! choices. It is more successful to remove all early operations at once, and to try several seeds.
 
 use stormglass_core::time::{Duration, Time};
-use stormglass_plan::plan::OpenPlan;
+use stormglass_plan::plan::Plan;
 
 use super::gaps::earlier;
 use crate::explain::shrink::search::Search;
@@ -30,7 +30,7 @@ pub(in crate::explain::shrink) fn window(search: &mut Search<'_>) {
 }
 
 /// Removes everything planned before the window, and moves the window forward so that it begins at `lead`.
-fn within(plan: &OpenPlan, lead: Time, at: Time, window: Duration) -> OpenPlan {
+fn within(plan: &Plan, lead: Time, at: Time, window: Duration) -> Plan {
     let from = Time::ZERO + at.since(Time::ZERO).saturating_sub(window);
     let mut plan = plan.clone();
     plan.operations.retain(|operation| operation.at >= from);

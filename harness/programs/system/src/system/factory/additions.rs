@@ -2,7 +2,7 @@
 
 use stormglass_files::programs::rehearsed::Rehearsed;
 use stormglass_plan::problem::Problem;
-use stormglass_plan::scenario::OpenScenario;
+use stormglass_plan::scenario::Scenario;
 use stormglass_plan::workload::Workload;
 use toml::{Table, Value};
 
@@ -17,7 +17,7 @@ pub(super) fn add_users(
     programs: &Programs,
     rehearsed: Option<Rehearsed>,
     has_commands: bool,
-    scenario: &mut OpenScenario,
+    scenario: &mut Scenario,
 ) -> Result<Notes, Problem> {
     let written = &programs.settings.stack.as_ref().expect("it is a stack").written;
     if has_commands && written.test.is_some() {
@@ -61,7 +61,7 @@ pub(super) fn add_users(
 }
 
 /// A test command or the check of a stack may take as long as it likes.
-pub(super) fn turn_off_recovers(scenario: &mut OpenScenario) {
+pub(super) fn turn_off_recovers(scenario: &mut Scenario) {
     let checks = scenario.checks.get_or_insert_default();
     if checks.iter().all(|name| name.starts_with('-') && name != "-recovers") {
         checks.push("-recovers".to_owned());

@@ -19,7 +19,7 @@ use stormglass_linux::internal::EndlessTurns;
 use stormglass_plan::engine::{Digest, InjectedFault, Stats, Tracing};
 use stormglass_plan::internal::classes::Class;
 use stormglass_plan::internal::points::Reached;
-use stormglass_plan::plan::{OpenPlan, Plan};
+use stormglass_plan::plan::Plan;
 use stormglass_plan::problem::Problem;
 use stormglass_subject::{ClientHistory, ConfiguredSystem, FinishedRun, Simulation};
 
@@ -267,7 +267,7 @@ impl Simulation for Rewinding {
         self.run.steady_since()
     }
 
-    fn scripted_plan(&self) -> Option<Arc<OpenPlan>> {
+    fn scripted_plan(&self) -> Option<Arc<Plan>> {
         self.run.scripted_plan()
     }
 

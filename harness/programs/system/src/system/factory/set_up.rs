@@ -19,10 +19,10 @@ use stormglass_kernel::MonitoredRun;
 use stormglass_linux::internal::EndlessTurns;
 use stormglass_plan::count::Count;
 use stormglass_plan::engine::Tracing;
-use stormglass_plan::kind::OpenKind;
+use stormglass_plan::kind::Kind;
 use stormglass_plan::plan::Plan;
 use stormglass_plan::problem::Problem;
-use stormglass_plan::scenario::{Members, OpenScenario, Phases, Scenario};
+use stormglass_plan::scenario::{Members, Phases, Scenario};
 use stormglass_plan::workload::Workload;
 use stormglass_subject::internal::boot_progress;
 use toml::{Table, Value};
@@ -115,14 +115,14 @@ pub(crate) fn fit_to_patterns(scenario: &mut Scenario) -> Result<(), Problem> {
     Ok(())
 }
 
-fn is_measured(programs: &Programs, scenario: &OpenScenario) -> bool {
+fn is_measured(programs: &Programs, scenario: &Scenario) -> bool {
     scenario.phases.warm_up == Phases::default().warm_up
         && scenario.faults.is_empty()
         && programs.settings.changes.is_empty()
 }
 
 /// `start` is the time that the nodes take to start.
-fn fit_phases(programs: &Programs, start: Duration, scenario: &mut OpenScenario) {
+fn fit_phases(programs: &Programs, start: Duration, scenario: &mut Scenario) {
     let warm_up = SECOND * ((start.as_millis() * 5 / 4).div_ceil(1_000) + 2);
     let checks = programs.settings.groups.iter().filter_map(|group| group.launch().health.as_ref());
     if scenario.phases.settle == Phases::default().settle {
@@ -137,10 +137,8 @@ fn fit_phases(programs: &Programs, start: Duration, scenario: &mut OpenScenario)
 }
 
 /// How long a stop that a storm begins in its last moment can take, with the restarts that follow it.
-fn time_to_stop(programs: &Programs, scenario: &OpenScenario) -> Duration {
-    let stops = |kind: &OpenKind| {
-        matches!(kind, OpenKind::GracefulRestart | OpenKind::Replace | OpenKind::NewAddress)
-    };
+fn time_to_stop(programs: &Programs, scenario: &Scenario) -> Duration {
+    let stops = |kind: &Kind| matches!(kind, Kind::GracefulRestart | Kind::Replace | Kind::NewAddress);
     if !scenario.nemesis.iter().flat_map(|it| it.faults.iter().flatten()).any(stops) {
         return Duration::ZERO;
     }
@@ -151,7 +149,7 @@ fn time_to_stop(programs: &Programs, scenario: &OpenScenario) -> Duration {
 }
 
 /// Makes the test commands the workload, if there are any and it has no other. Returns whether they are.
-fn add_commands(programs: &Programs, scenario: &mut OpenScenario) -> Result<bool, Problem> {
+fn add_commands(programs: &Programs, scenario: &mut Scenario) -> Result<bool, Problem> {
     if programs.settings.test.is_some() {
         return Ok(false);
     }
@@ -205,7 +203,7 @@ fn add_commands(programs: &Programs, scenario: &mut OpenScenario) -> Result<bool
 }
 
 /// The plan of seed 0 without faults, whose warm-up is very long.
-fn calm_plan(programs: &Programs, scenario: &OpenScenario) -> Result<Plan, Problem> {
+fn calm_plan(programs: &Programs, scenario: &Scenario) -> Result<Plan, Problem> {
     let mut calm = scenario.clone();
     (calm.nemesis, calm.outages, calm.availability, calm.checks, calm.alerts) =
         (None, None, None, None, None);
@@ -218,7 +216,7 @@ fn calm_plan(programs: &Programs, scenario: &OpenScenario) -> Result<Plan, Probl
     stormglass_plan::plan_for(programs, &calm, Seed(0))
 }
 
-fn measure(scenario: &OpenScenario) -> Result<Start, Problem> {
+fn measure(scenario: &Scenario) -> Result<Start, Problem> {
     let programs = Programs::read(&scenario.params)?;
     let plan = calm_plan(&programs, scenario)?;
     let key = format!("{plan:?} {:?}", inputs::images(&programs.settings));

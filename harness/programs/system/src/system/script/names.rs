@@ -1,7 +1,7 @@
 //! The names by which a script knows hosts, also in the targets of its faults.
 
 use stormglass_core::id::{Address, NodeId};
-use stormglass_plan::fault::OpenFault;
+use stormglass_plan::fault::Fault;
 use stormglass_plan::internal::script::CHECK as SCRIPT;
 use toml::{Table, Value};
 
@@ -73,7 +73,7 @@ impl Names<'_> {
     }
 
     /// Reads a fault from TOML.
-    pub(super) fn fault(self, text: &str) -> Result<OpenFault, String> {
+    pub(super) fn fault(self, text: &str) -> Result<Fault, String> {
         let wrong = |why: &str| format!("`{}` is no fault: {why}", excerpt(text));
         let mut table: Table = text.parse().map_err(|error: toml::de::Error| wrong(error.message()))?;
         self.resolve(&mut table)?;

@@ -5,7 +5,7 @@ use std::sync::Arc;
 use stormglass_core::id::{Address, NodeId};
 use stormglass_core::time::Duration;
 use stormglass_explore::Pattern;
-use stormglass_plan::fault::OpenFault;
+use stormglass_plan::fault::Fault;
 use stormglass_plan::internal::script::verbs;
 use stormglass_plan::trigger::Trigger;
 use toml::{Table, Value};
@@ -46,7 +46,7 @@ const USAGE: [&str; 27] = [
 
 pub(super) enum Step {
     /// With its verb.
-    Begin(String, OpenFault, Option<Cue>),
+    Begin(String, Fault, Option<Cue>),
     End(usize),
     Heal,
     /// Begins a storm. Unless it waits for its end, the answer is the number of the storm.

@@ -7,7 +7,7 @@ use stormglass_core::id::Address;
 use stormglass_core::random::Ratio;
 use stormglass_core::time::{Duration, Time};
 use stormglass_explore::internal::resilience::{ExperimentKind, ServiceFault};
-use stormglass_plan::fault::{Clients, Crash, Delay, Direction, Isolate, OpenFault, Replace, Target};
+use stormglass_plan::fault::{Clients, Crash, Delay, Direction, Fault, Isolate, Replace, Target};
 
 use stormglass_plan::latency::Latency;
 
@@ -45,7 +45,7 @@ pub(super) fn all(calm: &Observed, driver: Driver, window: &Range<Time>, outage:
 }
 
 /// A deployment replaces all containers of a service, and the other faults hit its first one.
-pub(super) fn inject(fault: ServiceFault, hosts: &[Address]) -> OpenFault {
+pub(super) fn inject(fault: ServiceFault, hosts: &[Address]) -> Fault {
     let target = Target::of_hosts(&hosts[..1]);
     match fault {
         ServiceFault::Killed => Crash { target, after_effects: None, unsynced: CrashLoss::Nothing }.into(),

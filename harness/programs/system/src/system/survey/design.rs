@@ -6,7 +6,7 @@ use stormglass_explore::internal::resilience::{Resilience, ServiceFault};
 use stormglass_files::programs::rehearsed::Rehearsed;
 use stormglass_files::programs::{Settings, Stack};
 use stormglass_plan::latency::Latency;
-use stormglass_plan::plan::{Network, OpenPlan};
+use stormglass_plan::plan::{Network, Plan};
 
 use super::Notes;
 use super::observed::Observed;
@@ -21,10 +21,10 @@ const SECOND: Duration = Duration::from_secs(1);
 /// The calm run of test commands starts them for this long.
 const COMMANDS: Duration = Duration::from_secs(6);
 
-type Run<'r> = &'r dyn Fn(&OpenPlan, Time) -> (Report, Option<Observed>);
+type Run<'r> = &'r dyn Fn(&Plan, Time) -> (Report, Option<Observed>);
 
 pub(super) struct Design {
-    pub(super) calm: OpenPlan,
+    pub(super) calm: Plan,
     pub(super) overview: Resilience,
     pub(super) settings: Vec<Setting>,
     /// The experiments that have run already, by their indexes.
@@ -34,7 +34,7 @@ pub(super) struct Design {
 }
 
 impl Design {
-    pub(super) fn new(mut calm: OpenPlan, notes: Notes, run: Run<'_>) -> Option<Design> {
+    pub(super) fn new(mut calm: Plan, notes: Notes, run: Run<'_>) -> Option<Design> {
         let settings = Settings::read(&calm.params).ok()?;
         let (stack, rehearsed) = settings.stack.as_ref().zip(settings.set_up.stack.as_ref())?;
         if calm.topology.is_none() && !settings.set_up.has_own_network {

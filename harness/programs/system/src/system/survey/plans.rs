@@ -3,9 +3,9 @@
 use stormglass_core::id::ClientId;
 use stormglass_core::time::{Duration, Time};
 use stormglass_explore::internal::resilience::ExperimentKind;
-use stormglass_plan::fault::OpenFault;
+use stormglass_plan::fault::Fault;
 use stormglass_plan::internal::script::SEARCHED;
-use stormglass_plan::plan::{OpenPlan, OpenPlannedFault, PlannedOperation, Timeline};
+use stormglass_plan::plan::{Plan, PlannedFault, PlannedOperation, Timeline};
 
 use crate::system::workloads::operation::Operation;
 use crate::system::workloads::stack::{LONGEST_JUDGING, Recover, StackStep};
@@ -22,7 +22,7 @@ pub(super) struct Setting {
     pub(super) kind: ExperimentKind,
     pub(super) title: String,
     pub(super) driver: Driver,
-    pub(super) fault: Option<OpenPlannedFault>,
+    pub(super) fault: Option<PlannedFault>,
     /// When the check of the recovery begins.
     pub(super) calm: Time,
     pub(super) recover: Recover,
@@ -47,16 +47,10 @@ impl Setting {
         Setting { kind, title, driver, fault: None, calm: until, recover, interruption: None }
     }
 
-    pub(super) fn new(
-        title: String,
-        driver: Driver,
-        at: Time,
-        lasts: Duration,
-        inject: OpenFault,
-    ) -> Setting {
+    pub(super) fn new(title: String, driver: Driver, at: Time, lasts: Duration, inject: Fault) -> Setting {
         let lasts = if inject.kind().lasts().is_some() { lasts } else { Duration::ZERO };
         let (fault, recover) =
-            (Some(OpenPlannedFault::new(SEARCHED, at, at + lasts, inject)), Recover::default());
+            (Some(PlannedFault::new(SEARCHED, at, at + lasts, inject)), Recover::default());
         let calm = at + lasts + Duration::from_millis(1);
         Setting { kind: ExperimentKind::Try, title, driver, fault, calm, recover, interruption: None }
     }
@@ -85,18 +79,18 @@ impl Setting {
     /// `None` unless it replaces containers by ones with other addresses.
     pub(super) fn with_same_address(&self) -> Option<Setting> {
         let mut setting = self.clone();
-        let OpenFault::Replace(replace) = &mut setting.fault.as_mut()?.inject else { return None };
+        let Fault::Replace(replace) = &mut setting.fault.as_mut()?.inject else { return None };
         (!std::mem::replace(&mut replace.keeps_address, true)).then_some(setting)
     }
 
     /// Until this time, its run is that of other experiments.
-    pub(super) fn shared(&self, calm: &OpenPlan) -> Time {
+    pub(super) fn shared(&self, calm: &Plan) -> Time {
         let own = self.fault.as_ref().map(|it| it.at).or(self.interruption.as_ref().map(|it| it.0));
         let warm_up = calm.timeline.warm_up;
         warm_up + SHARED * own.map_or(0, |at| at.since(warm_up).as_nanos() / SHARED.as_nanos())
     }
 
-    pub(super) fn plan(&self, calm: &OpenPlan) -> OpenPlan {
+    pub(super) fn plan(&self, calm: &Plan) -> Plan {
         let (mut plan, Timeline { warm_up, heal, settle, end, .. }) = (calm.clone(), calm.timeline);
         plan.faults = self.fault.iter().cloned().collect();
         if self.driver == Driver::Commands {

@@ -3,9 +3,9 @@
 use stormglass_core::disk::CrashLoss;
 use stormglass_core::time::{Duration, Time};
 use stormglass_kernel::Answer;
-use stormglass_plan::fault::{Crash, CrashAtPoint, OpenFault, Target};
+use stormglass_plan::fault::{Crash, CrashAtPoint, Fault, Target};
 use stormglass_plan::kind::Family;
-use stormglass_plan::plan::{OpenPlan, OpenPlannedFault};
+use stormglass_plan::plan::{Plan, PlannedFault};
 use stormglass_plan::trigger::{NodeEvent, Trigger};
 
 use super::{Element, Selection, Sketch, Style};
@@ -23,9 +23,9 @@ impl Sketch {
     /// A candidate whose trigger fits what this run of it has shown. `None` if it has shown nothing new.
     pub(in crate::explain::shrink::costly) fn aimed_again(
         &self,
-        candidate: &OpenPlan,
+        candidate: &Plan,
         run: &Observed,
-    ) -> Option<OpenPlan> {
+    ) -> Option<Plan> {
         let mut plan = candidate.clone();
         for (index, fault) in candidate.faults.iter().enumerate() {
             let Some(Trigger::Answer { operation, .. }) = fault.after else {
@@ -54,7 +54,7 @@ impl Sketch {
 
     /// The fault with this id, if it is to keep waiting for its event. A rare event marks its moment better than a time does. Other faults
     /// may have caused earlier ones, so it waits for the first since shortly before that moment.
-    pub(super) fn waiting_again(&self, id: u64, style: Style, kept: &Selection) -> Option<OpenPlannedFault> {
+    pub(super) fn waiting_again(&self, id: u64, style: Style, kept: &Selection) -> Option<PlannedFault> {
         let mut planned = self.waiting.iter().find(|planned| planned.id == id)?.clone();
         let (lasts, begun) = (planned.until.since(planned.at), self.begun(id)?);
         let Some(Trigger::Event { kind, nth, delay, .. }) = &mut planned.after else { return None };
@@ -75,12 +75,12 @@ impl Sketch {
     }
 
     /// Replaces a target that is drawn at random by the nodes that it meant, or by the leader.
-    pub(super) fn aim(&self, fault: &mut OpenPlannedFault, style: Style) {
+    pub(super) fn aim(&self, fault: &mut PlannedFault, style: Style) {
         let Some(begun) = self.begun(fault.id).filter(|begun| !begun.nodes.is_empty()) else { return };
         let named = Target::Nodes(begun.nodes.clone());
         let target = match (fault.inject.targets().first(), style) {
             (None | Some(Target::All | Target::Clients(_)), _) => return,
-            _ if matches!(fault.inject, OpenFault::StaleClient(_)) => return,
+            _ if matches!(fault.inject, Fault::StaleClient(_)) => return,
             (_, Style::Robust) if begun.hit_leader && self.pinned.cluster.nodes().len() > 1 => Target::Leader,
             (Some(Target::Follower | Target::Role(_) | Target::Listed(_)), Style::Robust) => return,
             _ => named,
@@ -90,7 +90,7 @@ impl Sketch {
 
     /// The faults of a candidate that wait for an answer, by index: those that already did, or else the one that began soonest after
     /// an answer.
-    pub(super) fn anchors(&self, plan: &OpenPlan, style: Style) -> Vec<(usize, &Answer)> {
+    pub(super) fn anchors(&self, plan: &Plan, style: Style) -> Vec<(usize, &Answer)> {
         let answers = plan.operations.iter().filter_map(|operation| self.answer(operation.id));
         let pairs = answers.flat_map(|answer| (0..plan.faults.len()).map(move |index| (index, answer)));
         let (anchored, others): (Vec<_>, Vec<_>) = pairs.partition(|&(index, answer)| {
@@ -101,7 +101,7 @@ impl Sketch {
             return anchored;
         }
         let rank = |&(index, answer): &(usize, &Answer)| {
-            let OpenPlannedFault { at, inject, .. } = &plan.faults[index];
+            let PlannedFault { at, inject, .. } = &plan.faults[index];
             let longest = match inject.kind().family() {
                 _ if stops_nodes(inject) => NODE_DELAY,
                 Family::Network | Family::Region => NETWORK_DELAY,
@@ -117,7 +117,7 @@ impl Sketch {
 }
 
 /// Makes the fault with this index wait for an answer.
-pub(super) fn anchor(plan: &mut OpenPlan, index: usize, answer: &Answer, style: Style) {
+pub(super) fn anchor(plan: &mut Plan, index: usize, answer: &Answer, style: Style) {
     let Some(operation) = plan.operations.iter().find(|operation| operation.id == answer.operation) else {
         return;
     };
@@ -126,9 +126,9 @@ pub(super) fn anchor(plan: &mut OpenPlan, index: usize, answer: &Answer, style: 
     let begins = if stops_nodes(&fault.inject) { fault.at } else { answer.sent };
     (fault.at, fault.until) = (operation.at, operation.at + fault.until.since(begins.min(fault.until)));
     let crash = match &fault.inject {
-        OpenFault::Crash(Crash { target, unsynced, .. })
-        | OpenFault::CrashAtPoint(CrashAtPoint { target, unsynced, .. }) => Some((target, *unsynced)),
-        OpenFault::CrashInRecovery(it) if style == Style::Robust => {
+        Fault::Crash(Crash { target, unsynced, .. })
+        | Fault::CrashAtPoint(CrashAtPoint { target, unsynced, .. }) => Some((target, *unsynced)),
+        Fault::CrashInRecovery(it) if style == Style::Robust => {
             Some((&it.target, it.first_unsynced.unwrap_or(it.unsynced)))
         }
         _ => None,
@@ -142,11 +142,11 @@ pub(super) fn anchor(plan: &mut OpenPlan, index: usize, answer: &Answer, style: 
     fault.after = Some(Trigger::answer(answer.operation, answer.message));
 }
 
-pub(super) fn event_of(fault: &OpenPlannedFault) -> Option<NodeEvent> {
+pub(super) fn event_of(fault: &PlannedFault) -> Option<NodeEvent> {
     fault.after.as_ref()?.node_event()
 }
 
-fn set_target(fault: &mut OpenFault, target: Target) {
+fn set_target(fault: &mut Fault, target: Target) {
     if let Some(first) = fault.targets_mut().into_iter().next() {
         *first = target;
     }
