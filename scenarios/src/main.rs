@@ -46,7 +46,7 @@ fn main() -> ExitCode {
             &["fails over from ", "appoints ", "points DNS to ", "verified that ", "fails back to "],
         )
         .with_tour(FAMILIES, &[]);
-    stormglass::cli::internal::touring_samples(app).main()
+    app.touring_samples().main()
 }
 
 /// The folder `scenarios`. If it has the manifest of this package, it holds the shipped scenarios and not those of a user.

@@ -25,7 +25,7 @@ const LONG: &[&str] = &[
 fn main() -> ExitCode {
     match std::env::var_os("STORMGLASS_SEEDS") {
         Some(_) => stormglass::testing::main(registry, library),
-        None => stormglass::internal::test_first_seeds(registry, library, |scenario| {
+        None => stormglass::testing::first_seeds(registry, library, |scenario| {
             let mut long = LONG.iter().chain(searches::LONG_SEARCHES.iter().map(|(name, _)| name));
             if long.any(|name| *name == scenario.name) { 0 } else { scenario.seeds.div_ceil(10) }
         }),

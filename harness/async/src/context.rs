@@ -20,7 +20,7 @@ use stormglass_core::system::{Awaited, Role, System};
 use stormglass_core::time::{Duration, Time};
 
 use crate::blocking::Boot;
-use crate::internal::Shown;
+
 use crate::sleep::{Sleep, Sleeps, Timeout};
 use crate::spawn::JoinHandle;
 use crate::tasks::{Code, Wakers};
@@ -307,11 +307,17 @@ impl<S: System> AsyncContext<S> {
     }
 
     #[inline]
-    pub(crate) fn is_main(&self, waker: &Waker) -> bool {
+    /// Whether this is the waker of the function itself, which each input polls.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn is_main(&self, waker: &Waker) -> bool {
         self.mailbox().waiting.is_main(waker)
     }
 
-    pub(crate) fn has_tasks(&self) -> bool {
+    /// Whether a spawned task has not ended yet.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn has_tasks(&self) -> bool {
         self.mailbox().waiting.tasks.as_ref().is_some_and(|tasks| Rc::strong_count(tasks) > 1)
     }
 
@@ -384,7 +390,9 @@ impl<S: System> AsyncContext<S> {
         self.mailbox().boot.clone()
     }
 
-    pub(crate) fn role(&self) -> Role {
+    #[doc(hidden)]
+    #[must_use]
+    pub fn role(&self) -> Role {
         self.mailbox.borrow().role
     }
 
@@ -392,7 +400,9 @@ impl<S: System> AsyncContext<S> {
         self.mailbox.borrow().awaited.clone()
     }
 
-    pub(crate) fn all_shown(&self) -> Vec<(&'static str, Rc<RefCell<dyn Shown>>)> {
+    #[doc(hidden)]
+    #[must_use]
+    pub fn all_shown(&self) -> Vec<(&'static str, Rc<RefCell<dyn Shown>>)> {
         self.mailbox
             .borrow()
             .shown
@@ -418,3 +428,9 @@ impl<S: System> AsyncContext<S> {
             .field("sleeps", &mailbox.sleeps.len())
     }
 }
+
+/// A value of [`AsyncContext::shown`].
+#[doc(hidden)]
+pub trait Shown: std::any::Any + std::fmt::Debug {}
+
+impl<T: std::any::Any + std::fmt::Debug> Shown for T {}

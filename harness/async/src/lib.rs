@@ -109,15 +109,17 @@ mod race;
 mod journal;
 pub mod records;
 mod blocking;
-#[doc(hidden)]
-pub mod internal;
 
-#[doc(hidden)]
 pub use blocking::Progress;
 pub use blocking::{Cursor, File, Io, blocking};
 pub use context::AsyncContext;
+#[doc(hidden)]
+#[doc(hidden)]
+pub use context::Shown;
 pub use journal::Journal;
 pub use process::AsyncProcess;
 pub use race::{Either, Race, race};
 pub use sleep::{Elapsed, Sleep, Timeout};
 pub use spawn::JoinHandle;
+#[doc(hidden)]
+pub use tasks::Wakers;

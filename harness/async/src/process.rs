@@ -21,8 +21,10 @@ use crate::tasks::Tasks;
 /// A future cannot be cloned. So [`System::COPIES`] must be `false`, and cloning this type panics. Features that need a copy repeat the run instead.
 pub struct AsyncProcess<S: System> {
     state: State,
-    pub(crate) context: AsyncContext<S>,
-    pub(crate) attachment: Option<Rc<dyn Any>>,
+    #[doc(hidden)]
+    pub context: AsyncContext<S>,
+    #[doc(hidden)]
+    pub attachment: Option<Rc<dyn Any>>,
 }
 
 enum State {

@@ -69,8 +69,6 @@ pub mod yearly;
 pub mod probability;
 pub mod span;
 mod special;
-#[doc(hidden)]
-pub mod internal;
 
 pub use bounds::{BoundScope, Bounds, within_bounds};
 pub use cluster_events::{Cause, ClusterEvents, Down, FaultSpan, Leadership, LeadershipChange};

@@ -32,6 +32,8 @@ use super::measure::Measured;
 use super::recovery::{Interruption, recoveries};
 use super::sample::Sample;
 use super::service::Service;
+use crate::Bounds;
+use crate::Unavailable;
 
 /// The details of the figures of latency.
 const LATENCY: &str = "of successful requests, from when they were due";
@@ -55,6 +57,18 @@ pub struct Measures {
 }
 
 impl Measures {
+    /// The whole waits of clients that a fault stopped or cut off. [`Measures::interruptions`] has only their other parts.
+    #[must_use]
+    pub fn cut_off_waits(&self) -> &[Interruption] {
+        &self.cut_off_waits
+    }
+
+    /// The outages that `unavailable-at-most` judges.
+    pub fn judged_outages<'m>(&'m self, bounds: &'m Bounds) -> impl Iterator<Item = &'m Unavailable> {
+        let services = self.measured().services.iter().filter(|service| bounds.of.includes(&service.scope));
+        services.flat_map(|service| &service.unavailable)
+    }
+
     /// The figure for the share of time without an outage.
     pub const AVAILABILITY: &str = "availability";
     /// The figure for the share of requests that did not succeed.

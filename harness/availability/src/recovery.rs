@@ -322,6 +322,14 @@ pub(super) fn recoveries(interruptions: &[Interruption]) -> Vec<&Interruption> {
     all
 }
 
+impl Interruption {
+    /// By when the wait was certainly over.
+    #[must_use]
+    pub fn served_by(&self) -> Time {
+        self.served.unwrap_or(Time::MAX)
+    }
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;

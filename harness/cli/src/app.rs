@@ -80,7 +80,9 @@ impl App {
         App { families, beyond_tour: beyond, ..self }
     }
 
-    pub(crate) fn touring_samples(self) -> App {
+    #[doc(hidden)]
+    #[must_use]
+    pub fn touring_samples(self) -> App {
         App { tours_samples: true, ..self }
     }
 

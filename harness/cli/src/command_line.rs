@@ -5,7 +5,7 @@ use std::io::Write;
 use std::process::ExitCode;
 
 use clap::{CommandFactory, FromArgMatches};
-use stormglass_console::internal::unmasked;
+use stormglass_console::output::unmasked;
 use stormglass_explore::sweep::WORKER;
 
 use crate::app::App;

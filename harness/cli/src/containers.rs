@@ -4,9 +4,8 @@ use std::io::Write;
 use std::path::Path;
 
 #[cfg(feature = "programs")]
-use stormglass_compose::internal::{Files, Wanted};
-use stormglass_files::Source;
-use stormglass_files::internal::compose_files;
+use stormglass_compose::{Files, Wanted};
+use stormglass_files::{Source, compose_files};
 use toml::Table;
 
 use crate::exit::UsageError;
@@ -54,9 +53,9 @@ pub(crate) fn translated(folder: &Path, name: &Path, purpose: Use) -> Option<Res
 pub(crate) fn translate(files: &Files, purpose: Use, suite: Option<&str>) -> Result<Translated, UsageError> {
     let has_stack = matches!(purpose, Use::Alone | Use::Base { has_stack: true });
     let wanted = Wanted { has_storm: purpose == Use::Alone, has_stack, suite };
-    let environment = stormglass_files::internal::variables::environment();
+    let environment = stormglass_files::variables::environment();
     let (translation, file) =
-        stormglass_compose::internal::translate(files, Path::new("."), environment, wanted)
+        stormglass_compose::translate_project(files, Path::new("."), environment, wanted)
             .map_err(|error| UsageError::new(error.to_string()))?;
     for note in translation.notes.iter().filter(|_| purpose != Use::Listed) {
         crate::output::notice(&format!("note: {}: {note}", file.display()));
@@ -86,7 +85,7 @@ pub(crate) fn unpack_images(params: &Table, out: &mut dyn Write) -> Result<usize
     for (name, build, pull) in images {
         if !done.contains(&name) {
             let unpacked = crate::signals::while_unpacking(|| match pull {
-                Some(false) => stormglass_programs::internal::cache::unpack_local_image(name, build, out),
+                Some(false) => stormglass_programs::cache::unpack_local_image(name, build, out),
                 _ => stormglass_programs::unpack_image(name, build, false, out),
             });
             unpacked.map_err(|error| UsageError::new(error.to_string()))?;
@@ -99,9 +98,9 @@ pub(crate) fn unpack_images(params: &Table, out: &mut dyn Write) -> Result<usize
 /// Prepares the runs of a scenario: gets its images, and prints a note on each server that is used as it is installed.
 pub(crate) fn prepare(params: &Table) -> Result<(), UsageError> {
     #[cfg(feature = "programs")]
-    for note in stormglass_programs::internal::cache::notes_on_installed(
-        &stormglass_files::internal::packages_in(params),
-    ) {
+    for note in
+        stormglass_programs::cache::notes_on_installed(&stormglass_files::program_tables::packages_in(params))
+    {
         crate::output::notice(&format!("note: {note}"));
     }
     unpack_images(params, &mut std::io::stderr()).map(drop)

@@ -1,6 +1,6 @@
 //! Repeats the seed that found a planted bug without that bug. If it fails again, the failure has another cause.
 
-use stormglass_console::internal::diagnosed;
+use stormglass_console::single_run::diagnosed;
 use stormglass_core::random::Seed;
 use stormglass_explore::Report;
 use stormglass_plan::scenario::{Expect, Scenario};

@@ -7,7 +7,7 @@ use std::ops::Range;
 
 use clap::error::ErrorKind;
 use clap::{Arg, ArgAction, Command};
-use stormglass_files::internal::compose_files;
+use stormglass_files::compose_files;
 
 use crate::invocation::quoted;
 

@@ -3,14 +3,13 @@
 use std::io::Write;
 use std::path::{Path, PathBuf};
 
-use stormglass_console::internal::{Passed, judge_kept};
+use stormglass_console::kept::judging::{self, Passed};
 use stormglass_console::kept::misplaced;
 use stormglass_core::random::Seed;
 use stormglass_core::verdict::{Undecided, Verdict, Violation};
 use stormglass_explore::Case;
-use stormglass_explore::internal::Origin;
-use stormglass_files::Source;
-use stormglass_files::internal::compose_files;
+use stormglass_explore::keep::Origin;
+use stormglass_files::{Source, compose_files};
 use stormglass_plan::scenario::Scenario;
 use stormglass_report::failure_page;
 
@@ -32,7 +31,7 @@ pub fn judge(app: &App, file: &Path) -> Result<(), String> {
 }
 
 fn run(app: &App, file: &Path) -> Result<Passed, String> {
-    judge_kept(app.console(), file, failure_page, &|origin| scenario_of(app, origin))
+    judging::judge(app.console(), file, failure_page, &|origin| scenario_of(app, origin))
 }
 
 /// The present scenario of a kept failure. Its own sweep prints its warnings.

@@ -47,8 +47,6 @@ mod version;
 mod command_line;
 #[doc(hidden)]
 pub mod plain_test;
-#[doc(hidden)]
-pub mod internal;
 
 use stormglass_console::{files, html_page, output, plan_file, progress, stop};
 

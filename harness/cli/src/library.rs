@@ -13,8 +13,8 @@ use std::path::{Path, PathBuf};
 use stormglass_core::numbered::sort_by;
 use stormglass_explore::Registry;
 use stormglass_files::Source;
+use stormglass_files::compose_files::without_suite;
 use stormglass_files::composed::Composed;
-use stormglass_files::internal::compose_files::without_suite;
 use stormglass_plan::problem::{Problem, nearest};
 use stormglass_plan::scenario::Scenario;
 

@@ -81,7 +81,11 @@ pub fn judge(
     judge_first(sweep, scenario, alerts, u64::MAX)
 }
 
-pub(crate) fn judge_first(
+/// As [`judge`]. A scenario that must pass ends after `enough` seeds, or later as soon as it is fully checked.
+///
+/// # Errors
+/// As [`judge`].
+pub fn judge_first(
     sweep: TestSweep<'_>,
     scenario: &Scenario,
     alerts: Option<&AlertCheck>,
@@ -94,7 +98,7 @@ pub(crate) fn judge_first(
         Some(alerts) => alerts.clone().sampling(case, scenario),
         None => case,
     };
-    stormglass_console::internal::judge_first(TestSweep { extend: &extend, ..sweep }, scenario, enough)
+    TestSweep { extend: &extend, ..sweep }.judge_first(scenario, enough)
 }
 
 /// Why the alerts of a valid scenario are not checked, if they are not.

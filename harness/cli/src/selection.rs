@@ -24,7 +24,7 @@ impl App {
     pub(crate) fn real_files_of(
         &self,
         scenario: &Scenario,
-    ) -> Option<&'static dyn stormglass_explore::internal::RealFiles> {
+    ) -> Option<&'static dyn stormglass_explore::real_files::RealFiles> {
         self.registry.get(&scenario.system)?.real_files()
     }
 

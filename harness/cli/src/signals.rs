@@ -43,7 +43,7 @@ pub(crate) fn handle_signals() {
 /// Runs code that changes the cache. A signal makes that code fail, and ends the process only afterwards.
 #[cfg(feature = "programs")]
 pub(crate) fn while_unpacking<T>(change: impl FnOnce() -> T) -> T {
-    stormglass_programs::internal::cache::stop_when(&CAUGHT);
+    stormglass_programs::cache::stop_when(&CAUGHT);
     IS_UNPACKING.store(true, Ordering::Relaxed);
     let was_idle = IDLE.swap(false, Ordering::SeqCst);
     let result = change();

@@ -10,9 +10,8 @@ use std::sync::{Arc, Mutex, PoisonError};
 use std::time::Duration;
 use std::{mem, panic, thread};
 
-use stormglass_console::internal::{announce, estimate_time};
+use stormglass_console::output::announce;
 use stormglass_explore::failure_groups::FailureGroup;
-use stormglass_explore::internal::run_diagnosing;
 use stormglass_explore::{Case, Report, Sweep};
 use stormglass_plan::problem::Problem;
 use stormglass_plan::scenario::Scenario;
@@ -142,7 +141,7 @@ impl Runner<'_> {
             }
             // A search for an expected violation can end with any seed.
             if (loaded.scenario.expect.is_ok() || self.until == Until::LastSeed) && !surveys {
-                estimate_time(&mut progress, &Sweep { seeds: seeds.clone(), jobs: self.jobs }, &*case);
+                progress.estimate(&Sweep { seeds: seeds.clone(), jobs: self.jobs }, case.is_costly());
             }
             let (experiments, planned) =
                 (result.tally.runs, result.resilience.as_ref().map_or(0, |it| it.planned as u64));
@@ -225,7 +224,7 @@ impl Runner<'_> {
                 }
             };
             if shows_failures {
-                run_diagnosing(&sweep, &*case, &claimed.expect, &mut each)
+                sweep.run_diagnosing(&*case, &claimed.expect, &mut each)
             } else {
                 sweep.run(&*case, each)
             }

@@ -1,6 +1,6 @@
 //! Keeps a minimized failure as a regression test.
 
-pub(crate) mod forms;
+pub mod forms;
 
 use std::io::Write;
 use std::path::{Path, PathBuf};
@@ -8,7 +8,7 @@ use std::path::{Path, PathBuf};
 use stormglass_core::random::Seed;
 use stormglass_core::verdict::Verdict;
 use stormglass_explore::Report;
-use stormglass_explore::internal::{Kept, Origin};
+use stormglass_explore::keep::{Kept, Origin};
 use stormglass_explore::shrink::{Effort, EndReason, Signature};
 use stormglass_files::Source;
 use stormglass_story::coverage::Checked;
@@ -145,7 +145,7 @@ impl Keeping<'_> {
         let earlier = if run.file.is_some() {
             None
         } else {
-            Some(crate::internal::diagnosed(&*kept.exact.case, Seed(0)).ok()?)
+            Some(crate::single_run::diagnosed(&*kept.exact.case, Seed(0)).ok()?)
         };
         earlier.as_ref().unwrap_or(report).verdict.violation().filter(|it| it.check == check)?;
         Some((plan_file::comments(&source.text) + &kept.exact.case.file(Seed(0)).ok()?, earlier))

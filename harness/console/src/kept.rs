@@ -1,8 +1,8 @@
 //! Runs kept plans: minimized failures in the repository, each with its expected result.
 
-pub(crate) mod judging;
+pub mod judging;
 pub mod misplaced;
-pub(crate) mod opening;
+pub mod opening;
 
 use std::path::{Path, PathBuf};
 

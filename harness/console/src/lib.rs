@@ -22,9 +22,6 @@ pub mod kept;
 pub mod test_sweep;
 pub mod plain_test;
 
-#[doc(hidden)]
-pub mod internal;
-
 use stormglass_explore::Registry;
 
 /// The systems of a command or a test, and how it was started.

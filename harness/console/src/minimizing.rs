@@ -5,14 +5,14 @@ use std::time::Duration;
 
 use stormglass_core::random::Seed;
 use stormglass_core::verdict::Verdict;
-use stormglass_explore::internal::Identity;
+use stormglass_explore::identity::Identity;
 use stormglass_explore::report::ALERTS;
 use stormglass_explore::shrink::{Effort, EndReason, Options, Progress};
 use stormglass_explore::sweep::ABORT;
 use stormglass_explore::{Case, Minimized, Report};
-use stormglass_plan::internal::script;
 use stormglass_plan::problem::Problem;
 use stormglass_plan::scenario::{Expect, Scenario};
+use stormglass_plan::script;
 use stormglass_story::failure::{Failure, failure_page};
 
 use crate::exit::UsageError;

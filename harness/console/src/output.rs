@@ -7,9 +7,10 @@
 
 use std::io::{self, Write};
 
-use stormglass_plan::internal::secrets;
+use stormglass_plan::secrets;
 
 use crate::exit::UsageError;
+use crate::invocation::test_binary;
 
 /// Prints `text` and a line break.
 ///
@@ -129,6 +130,22 @@ fn is_control(char: char) -> bool {
         '\u{202a}'..='\u{202e}' | '\u{2066}'..='\u{2069}' => true,
         _ => char.is_control(),
     }
+}
+
+/// Reports a failure as soon as it is found, even while a test runner captures the output.
+///
+/// The tests of Stormglass provoke failures all the time. They set `STORMGLASS_CAPTURE`, so that only a test that fails shows them.
+#[expect(clippy::print_stderr, reason = "test runners capture only what the macros print")]
+pub fn announce(text: &str) {
+    match std::env::var_os("STORMGLASS_CAPTURE").is_some() && test_binary().is_some() {
+        true => eprintln!("{}", secrets::masked(text)),
+        false => notice(text),
+    }
+}
+
+/// An output for settings, which a mask would change, and for a user who asks to see secrets.
+pub const fn unmasked<W: std::io::Write>(out: W) -> Output<W> {
+    Output::with(out, Treatment::Escaped)
 }
 
 #[cfg(test)]

@@ -80,7 +80,7 @@ pub fn during<T>(what: &str, work: impl FnOnce() -> T) -> T {
 /// From now on, a long first start of a system shows what it waits for.
 #[doc(hidden)]
 pub fn show_boots() {
-    stormglass_explore::internal::boot_progress::observe(|| {
+    stormglass_explore::boot_progress::observe(|| {
         let mut progress = Progress::new(LONG_SWEEP);
         Box::new(move |text| progress.show(text))
     });
@@ -166,7 +166,7 @@ impl SweepProgress {
     }
 
     /// Shows the remaining time of the sweep that begins now, which must be one that runs all its seeds.
-    pub(crate) fn estimate(&mut self, sweep: &Sweep, is_costly: bool) {
+    pub fn estimate(&mut self, sweep: &Sweep, is_costly: bool) {
         self.estimate = Some(Estimate::new(sweep, is_costly, self.progress.began.elapsed()));
     }
 

@@ -3,9 +3,12 @@
 use std::io::Write;
 use std::path::Path;
 
+use stormglass_core::id::Address;
+use stormglass_core::trace::Kind;
 use stormglass_core::verdict::Verdict;
 use stormglass_explore::report::ALERTS;
 use stormglass_explore::shrink::Effort;
+use stormglass_explore::traced;
 use stormglass_explore::{Registry, Report};
 use stormglass_plan::engine::Tracing;
 use stormglass_story::availability::availability_page;
@@ -72,18 +75,10 @@ pub fn minimize(
 }
 
 impl Shown<'_> {
-    /// Prints every event with [`Tracing::On`], and otherwise the log lines.
-    ///
-    /// # Errors
-    /// If no plan can be drawn for the seed, or `out` cannot be written to.
-    pub fn print_events(&self, tracing: Tracing, out: &mut dyn Write) -> Result<(), UsageError> {
-        crate::internal::print_events(&self.run, tracing, &[], out)
-    }
-
     /// Prints the availability if it is measured, the figures, and the story. `saved` is a file that the user has named.
     ///
     /// # Errors
-    /// As [`Shown::print_events`].
+    /// As [`print_events`].
     pub fn print(&self, saved: Option<&Path>, out: &mut dyn Write) -> Result<ExitStatus, UsageError> {
         let run = &self.run;
         let report = match self.minimized.as_ref().filter(|_| run.case.is_costly()) {
@@ -185,4 +180,25 @@ impl Shown<'_> {
             ((text, status), _) => (Some(text), status),
         })
     }
+}
+
+/// Prints every event with [`Tracing::On`], and otherwise the log lines. If there are `hosts`, the events of other hosts are left out.
+///
+/// # Errors
+/// If no plan can be drawn for the seed, or `out` cannot be written to.
+pub fn print_events(
+    run: &SingleRun,
+    tracing: Tracing,
+    hosts: &[Address],
+    out: &mut dyn Write,
+) -> Result<(), UsageError> {
+    let traced = traced(&*run.case, run.seed, tracing).map_err(|problem| run.error(&problem))?;
+    let names = traced.host_names;
+    for record in traced.trace.unwrap_or_default().records {
+        let is_selected = hosts.is_empty() || record.address.is_none_or(|host| hosts.contains(&host));
+        if is_selected && (tracing == Tracing::On || record.kind == Kind::Log) {
+            print(out, &names.record(&record))?;
+        }
+    }
+    print(out, "")
 }

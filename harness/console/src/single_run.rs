@@ -3,8 +3,8 @@
 use std::path::{Path, PathBuf};
 
 use stormglass_core::random::{Seed, mix};
-use stormglass_explore::internal::KeptFile;
-use stormglass_explore::{Case, Minimized, Registry, Report, traced};
+use stormglass_explore::keep::KeptFile;
+use stormglass_explore::{Case, Minimized, Registry, Report, audited, traced};
 use stormglass_files::Source;
 use stormglass_plan::engine::Tracing;
 use stormglass_plan::problem::Problem;
@@ -100,8 +100,7 @@ impl SingleRun {
     /// If no plan can be drawn for the seed.
     pub fn report(&self) -> Result<Report, UsageError> {
         let what = format!("running {}", self.scenario.name);
-        progress::during(&what, || crate::internal::diagnosed(&*self.case, self.seed))
-            .map_err(|problem| self.error(&problem))
+        progress::during(&what, || diagnosed(&*self.case, self.seed)).map_err(|problem| self.error(&problem))
     }
 
     /// Runs it in order to minimize it. The minimizer repeats a failure, so that of a costly system runs only once here.
@@ -158,4 +157,14 @@ pub fn minimized_case(registry: &Registry, minimized: &Minimized) -> Result<Box<
     let head = source.plan_head(&registry.names())?;
     let subject = registry.get(&head.system).expect("the header contains a known system");
     Ok(subject.saved_case(&source)?)
+}
+
+/// Runs and audits a seed. The report of a failure says what it needs.
+///
+/// # Errors
+/// If no plan can be drawn for the seed.
+pub fn diagnosed(case: &dyn Case, seed: Seed) -> Result<Report, Problem> {
+    let mut report = audited(case, seed)?;
+    case.diagnose(&mut report);
+    Ok(report)
 }

@@ -5,17 +5,16 @@ use std::ops::{ControlFlow, Range};
 
 use stormglass_core::random::Seed;
 use stormglass_core::verdict::Violation;
-use stormglass_explore::internal::{Searching, searching};
 use stormglass_explore::shrink::Effort;
-use stormglass_explore::{Case, Registry, Report, Sweep, with_timeline};
+use stormglass_explore::{Case, Registry, Report, Searching, Sweep, searching, with_timeline};
 use stormglass_plan::problem::Problem;
 use stormglass_plan::scenario::{Expect, Scenario};
-use stormglass_story::internal::{Claim, beyond_promise};
+use stormglass_story::claims::Claim;
+use stormglass_story::needs::beyond_promise;
 use stormglass_story::result::{Outcome, Tally};
 
-use crate::internal::announce;
 use crate::minimizing::announcement;
-use crate::output::{self, notice};
+use crate::output::{self, announce, notice};
 use crate::plain_test::{as_invalid, is_invalid};
 use crate::progress::SweepProgress;
 use crate::seeds::seeds;
@@ -57,7 +56,10 @@ impl TestSweep<'_> {
     }
 
     /// A scenario that must pass ends after `enough` seeds, or later as soon as it is fully checked.
-    pub(crate) fn judge_first(&self, scenario: &Scenario, enough: u64) -> Result<Option<Found>, String> {
+    ///
+    /// # Errors
+    /// As [`TestSweep::judge`].
+    pub fn judge_first(&self, scenario: &Scenario, enough: u64) -> Result<Option<Found>, String> {
         effort()?;
         let range = seeds_to_run(scenario)?;
         let tally = self.swept(scenario, range.clone(), enough)?;

@@ -6,7 +6,7 @@ use std::any::Any;
 use std::panic::{RefUnwindSafe, UnwindSafe};
 
 use crate::id::{Address, NodeId};
-use crate::internal::platform::Platform;
+use crate::platform::Platform;
 use crate::time::Duration;
 
 /// A value of the system, and its requests to the engine. No fault reaches it, and a copy of the run has a copy of it.

@@ -65,3 +65,6 @@ impl Default for Coverage {
         Coverage::new("cases", 0, 0)
     }
 }
+
+/// The cases of a warning, whose text takes the place of the check. It is shown if some are excused, and none is judged.
+pub const WARNED: &str = "runs with this warning";

@@ -104,6 +104,8 @@ pub use disk_fault::{DiskFault, DiskFaultKind};
 pub use losses::{Entry, Loss, Paths};
 pub use power_loss::SECTOR;
 pub(crate) use syncs::Action;
+#[doc(hidden)]
+pub use {disk_fault::replace_disk_faults, losses::losses_by_path};
 
 /// A file of one disk. The id stays valid across restarts and renames.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]

@@ -1,6 +1,6 @@
 //! What a system states about itself. Code above the kernel asks for these facts, and never for the name of a system.
 
-use crate::internal::CheckFacts;
+use crate::check_facts::CheckFacts;
 use crate::system::System;
 
 /// The facts that decide how storms, minimizing, blame and commands treat a system.

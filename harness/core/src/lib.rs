@@ -159,7 +159,13 @@ pub mod bug;
 #[cfg(feature = "schema")]
 mod schema;
 #[doc(hidden)]
-pub mod internal;
+pub mod check_facts;
+#[doc(hidden)]
+pub mod control_groups;
+#[doc(hidden)]
+pub mod network;
+#[doc(hidden)]
+pub mod platform;
 
 /// Everything that a typical system needs: `use stormglass_core::prelude::*;`.
 pub mod prelude {

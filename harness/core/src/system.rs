@@ -70,15 +70,15 @@ pub trait System: Clone + Send + Sync + 'static {
 
     /// What minimizing must know about its checks.
     #[doc(hidden)]
-    const CHECK_FACTS: crate::internal::CheckFacts = crate::internal::CheckFacts::NONE;
+    const CHECK_FACTS: crate::check_facts::CheckFacts = crate::check_facts::CheckFacts::NONE;
 
     /// The connections that a reset would break.
     #[doc(hidden)]
-    const CONNECTIONS: Option<crate::internal::ConnectionsOf<Self::Node>> = None;
+    const CONNECTIONS: Option<crate::network::ConnectionsOf<Self::Node>> = None;
 
     /// The connections that a NAT could forget.
     #[doc(hidden)]
-    const FLOWS: Option<crate::internal::network::FlowsOf<Self>> = None;
+    const FLOWS: Option<crate::network::FlowsOf<Self>> = None;
 
     /// The details of its messages, timers and events in a trace.
     #[doc(hidden)]
@@ -379,7 +379,7 @@ pub enum HostEvent {
     Preempt(Option<Preemption>),
     /// From now on, lookups suffer this. A node that restarts gets this event again, before [`Node::on_start`].
     #[doc(hidden)]
-    Lookups(Option<crate::internal::network::LookupFault>),
+    Lookups(Option<crate::network::LookupFault>),
 }
 
 /// The parameters of the fault `preempt`.

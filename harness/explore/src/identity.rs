@@ -7,11 +7,10 @@ use std::fmt;
 
 use serde::{Deserialize, Serialize};
 use stormglass_core::id::NodeId;
-use stormglass_core::verdict::Violation;
-use stormglass_core::verdict::ViolationDetails;
+use stormglass_core::verdict::{Violation, ViolationDetails};
 use stormglass_plan::diagnosis::Needs;
 use stormglass_plan::hazard::Hazard;
-use stormglass_plan::internal::secrets;
+use stormglass_plan::secrets;
 
 use crate::names::PANIC;
 use crate::report::Report;

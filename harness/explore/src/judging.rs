@@ -18,7 +18,8 @@
 
 mod bounded;
 mod endless;
-pub(crate) mod evidence;
+#[doc(hidden)]
+pub mod evidence;
 mod expected_loss;
 pub(crate) mod figures;
 pub(crate) mod known;
@@ -37,10 +38,9 @@ use stormglass_core::verdict::{Undecided, Verdict, Violation};
 use stormglass_plan::engine::{Digest, Tracing};
 use stormglass_plan::probe::Probe;
 use stormglass_subject::history::Outline;
-use stormglass_subject::internal::{EVERY_KIND, Streams, cut_off_figure};
 use stormglass_subject::judge::{AVAILABILITY, RECOVERS, WITHIN_BOUNDS};
 use stormglass_subject::missing_writes::MissingWrites;
-use stormglass_subject::{FinishedRun, recovers};
+use stormglass_subject::{EVERY_KIND, FinishedRun, Streams, cut_off_figure, recovers};
 
 use crate::names::{HANG, PANIC};
 use crate::prepare::Trial;

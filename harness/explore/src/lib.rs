@@ -18,11 +18,12 @@ pub mod report;
 #[cfg(feature = "costly")]
 #[allow(missing_docs, clippy::missing_errors_doc, reason = "its items are hidden")]
 mod pattern;
-mod identity;
-mod host_names;
-mod real_files;
+pub mod identity;
+pub mod host_names;
+pub mod real_files;
 #[allow(missing_docs, reason = "its items are internal")]
-mod resilience;
+#[doc(hidden)]
+pub mod resilience;
 mod prepare;
 mod run;
 mod judging;
@@ -31,18 +32,15 @@ mod search;
 pub mod case;
 mod system_case;
 pub mod subject;
-mod keep;
+pub mod keep;
 pub mod registry;
 pub mod sweep;
-mod survey;
+pub mod survey;
 pub mod failure_groups;
 #[cfg(feature = "command")]
 pub mod availability_model;
 mod unreached_points;
-#[doc(hidden)]
-pub mod internal;
 
-#[cfg(feature = "command")]
 pub use availability_model::AvailabilityModel;
 pub use case::Case;
 pub use explain::minimized::Minimized;
@@ -50,18 +48,26 @@ pub use explain::recording::Recording;
 pub use explain::timeline::{LastSteps, milestones};
 pub use explain::{blame, incident, minimized, recording, shrink};
 pub use failure_groups::FailureGroups;
+pub use judging::evidence;
 pub use judging::outside::is_refusal;
 #[cfg(feature = "costly")]
 #[doc(hidden)]
 pub use pattern::Pattern;
+pub use prepare::search::is_try;
+pub use prepare::searching::{Searching, searching};
+pub use prepare::{Look, Plans};
 pub use registry::Registry;
 pub use report::Report;
+pub use run::panics::catch_located;
 #[cfg(feature = "command")]
 pub use run::walk;
 #[cfg(feature = "command")]
 pub use run::walk::Walk;
 pub use run::watchdog;
 pub use stormglass_subject::{AnySystem, SystemUnderTest, linearizable_kv};
+#[cfg(feature = "command")]
+pub use stormglass_subject::{boot_progress, log_lines};
 pub use subject::{Regression, Subject};
+pub use sweep::script_tests::run_tests;
 pub use sweep::{Sweep, audited, traced, with_timeline};
 pub use unreached_points::unreached_points;

@@ -16,6 +16,7 @@ use stormglass_core::sorted::SortedMap;
 use stormglass_plan::engine::Tracing;
 use stormglass_plan::plan::Plan;
 use stormglass_plan::problem::Problem;
+use stormglass_plan::scenario::Expect;
 use stormglass_subject::Simulation;
 
 use crate::case::Case;
@@ -50,8 +51,21 @@ impl Sweep {
         self.run_each(case, false, &mut each)
     }
 
+    /// As [`Sweep::run`], and each unexpected failure says what it needs, so that those with different needs form different groups.
+    ///
+    /// # Errors
+    /// As [`Sweep::run`].
+    pub fn run_diagnosing(
+        &self,
+        case: &dyn Case,
+        expect: &Expect,
+        each: &mut dyn FnMut(Report) -> ControlFlow<()>,
+    ) -> Result<(), Problem> {
+        self.run_each(case, expect.is_ok(), each)
+    }
+
     /// Without types, so that it is compiled once.
-    pub(crate) fn run_each(
+    fn run_each(
         &self,
         case: &dyn Case,
         diagnoses: bool,

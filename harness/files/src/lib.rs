@@ -70,10 +70,13 @@ pub mod memory;
 pub mod migrate;
 #[cfg(feature = "programs")]
 #[doc(hidden)]
-pub mod internal;
+pub mod compose_files;
+#[doc(hidden)]
+pub mod variables;
 mod parsing;
 mod plan_document;
-mod program_tables;
+#[doc(hidden)]
+pub mod program_tables;
 #[cfg(feature = "scenarios")]
 mod document;
 mod conflicts;

@@ -14,7 +14,7 @@
 
 use std::fs::read_to_string;
 
-use stormglass_core::internal::control_groups::{MEMORY, limit_files};
+use stormglass_core::control_groups::{MEMORY, limit_files};
 
 /// Allocators reserve address space in blocks. mimalloc takes 32 MiB at once, and as much again to align them.
 const ALLOCATOR_BLOCKS: u64 = 64 << 20;

@@ -11,7 +11,10 @@ use crate::source::Source;
 
 impl Source {
     /// Reads any type from the text.
-    pub(crate) fn parse<T: DeserializeOwned>(&self) -> Result<T, Diagnostics> {
+    ///
+    /// # Errors
+    /// The first value that cannot be read.
+    pub fn parse<T: DeserializeOwned>(&self) -> Result<T, Diagnostics> {
         let table = DeTable::parse(&self.text).map_err(|error| self.parse_error(&error))?;
         read_parsed(&DeValue::Table(table.into_inner())).map_err(|problem| self.diagnose(&problem).into())
     }

@@ -62,7 +62,7 @@ pub(crate) struct PlanDocument {
     #[serde(default)]
     names: BTreeMap<String, NodeChoice>,
     #[serde(default)]
-    script: Option<stormglass_plan::internal::script::PlannedScript>,
+    script: Option<stormglass_plan::script::PlannedScript>,
     faults: Vec<PlannedFault>,
     operations: Vec<OperationLine>,
     /// A kept failure has these two beside its exact plan.

@@ -3,8 +3,7 @@
 //! Each fault and each operation is on its own line. The operations come last, in one list, so a truncated file lacks the closing bracket and
 //! is rejected. Plans of other versions and for unknown systems are rejected too.
 
-#[doc(hidden)]
-pub mod internal;
+pub use crate::plan_document::OperationLine;
 
 use std::fmt::Write;
 
@@ -17,11 +16,11 @@ use stormglass_plan::workload::Operations;
 use toml::ser::ValueSerializer;
 
 use crate::diagnostic::Diagnostics;
-#[cfg(feature = "programs")]
-use crate::internal::variables;
 use crate::migrate::is_of_older_model;
-use crate::plan_document::{OperationLine, PlanDocument};
+use crate::plan_document::PlanDocument;
 use crate::source::Source;
+#[cfg(feature = "programs")]
+use crate::variables;
 use crate::{memory, program_tables};
 
 /// The first lines of a saved plan.
@@ -77,18 +76,18 @@ pub fn to_toml(plan: &Plan) -> Result<String, SavePlanError> {
         ..
     } = plan;
     let mut text = HEADER.to_owned();
-    line(&mut text, "format", &FORMAT)?;
-    line(&mut text, "scenario", scenario)?;
-    line(&mut text, "system", system)?;
+    write_line(&mut text, "format", &FORMAT)?;
+    write_line(&mut text, "scenario", scenario)?;
+    write_line(&mut text, "system", system)?;
     if let Some(bug) = bug {
-        line(&mut text, "bug", bug)?;
+        write_line(&mut text, "bug", bug)?;
     }
     if let Some(engine) = engine {
-        line(&mut text, "engine", engine)?;
+        write_line(&mut text, "engine", engine)?;
     }
-    line(&mut text, "seed", seed)?;
+    write_line(&mut text, "seed", seed)?;
     if let Some(boot) = boot {
-        line(&mut text, "boot", boot)?;
+        write_line(&mut text, "boot", boot)?;
     }
     if program_tables::is_named(system) {
         #[cfg(feature = "programs")]
@@ -99,54 +98,54 @@ pub fn to_toml(plan: &Plan) -> Result<String, SavePlanError> {
         };
         lines(&mut text, "params", params)?;
     } else if !params.is_empty() {
-        line(&mut text, "params", params)?;
+        write_line(&mut text, "params", params)?;
     }
     if !buggify.is_empty() {
-        line(&mut text, "buggify", buggify)?;
+        write_line(&mut text, "buggify", buggify)?;
     }
     if *quiet_end {
-        line(&mut text, "quiet-end", &true)?;
+        write_line(&mut text, "quiet-end", &true)?;
     }
     if !changes.steps.is_empty() {
-        line(&mut text, "change", &changes.steps)?;
+        write_line(&mut text, "change", &changes.steps)?;
     }
     if !changes.versions.is_empty() {
-        line(&mut text, "versions", &changes.versions)?;
+        write_line(&mut text, "versions", &changes.versions)?;
     }
-    line(&mut text, "cluster", cluster)?;
+    write_line(&mut text, "cluster", cluster)?;
     if let Some(topology) = topology {
-        line(&mut text, "topology", topology)?;
+        write_line(&mut text, "topology", topology)?;
     }
     if let Some(outages) = outages {
-        line(&mut text, "outages", outages)?;
+        write_line(&mut text, "outages", outages)?;
     }
-    line(&mut text, "timeline", timeline)?;
+    write_line(&mut text, "timeline", timeline)?;
     if let Some(script) = &plan.script {
-        line(&mut text, "script", script)?;
+        write_line(&mut text, "script", script)?;
     }
-    line(&mut text, "network", network)?;
-    line(&mut text, "disk", disk)?;
+    write_line(&mut text, "network", network)?;
+    write_line(&mut text, "disk", disk)?;
     if *wire {
-        line(&mut text, "wire", wire)?;
+        write_line(&mut text, "wire", wire)?;
     }
     if !budget.is_declared() {
-        line(&mut text, "budget", budget)?;
+        write_line(&mut text, "budget", budget)?;
     }
     if let Some(bounds) = availability {
-        line(&mut text, "availability", bounds)?;
+        write_line(&mut text, "availability", bounds)?;
     }
     if let Some(checks) = checks {
-        line(&mut text, "checks", checks)?;
+        write_line(&mut text, "checks", checks)?;
     }
     if let Some(expect) = expect {
-        line(&mut text, "expect", expect)?;
+        write_line(&mut text, "expect", expect)?;
     }
-    line(&mut text, "limits", limits)?;
+    write_line(&mut text, "limits", limits)?;
     if !order.is_empty() {
-        line(&mut text, "order", order)?;
+        write_line(&mut text, "order", order)?;
     }
     if !names.is_empty() {
-        line(&mut text, "names", names)?;
+        write_line(&mut text, "names", names)?;
     }
     list(&mut text, "faults", faults)?;
     list(&mut text, "operations", &OperationLine::all_of(plan))?;
@@ -162,7 +161,15 @@ fn inline(name: &str, value: &dyn erased_serde::Serialize) -> Result<String, Sav
     }
 }
 
-fn line(text: &mut String, name: &str, value: &dyn erased_serde::Serialize) -> Result<(), SavePlanError> {
+/// Adds a key with its value on one line, as in a plan.
+///
+/// # Errors
+/// If TOML cannot represent the value.
+pub fn write_line(
+    text: &mut String,
+    name: &str,
+    value: &dyn erased_serde::Serialize,
+) -> Result<(), SavePlanError> {
     let value = inline(name, value)?;
     writeln!(text, "{name} = {value}").expect("writing to a string does not fail");
     Ok(())
@@ -178,9 +185,9 @@ fn lines(text: &mut String, name: &str, table: &toml::Table) -> Result<(), SaveP
             if is_bare { key.clone() } else { serde_json::to_string(key).expect("a string is valid JSON") };
         match value {
             #[cfg(feature = "programs")]
-            _ if variables::is_reference(value) => line(text, &format!("{name}.{key}"), value)?,
+            _ if variables::is_reference(value) => write_line(text, &format!("{name}.{key}"), value)?,
             toml::Value::Table(inner) if !inner.is_empty() => lines(text, &format!("{name}.{key}"), inner)?,
-            _ => line(text, &format!("{name}.{key}"), value)?,
+            _ => write_line(text, &format!("{name}.{key}"), value)?,
         }
     }
     Ok(())
@@ -188,7 +195,7 @@ fn lines(text: &mut String, name: &str, table: &toml::Table) -> Result<(), SaveP
 
 fn list<T: Serialize>(text: &mut String, name: &str, values: &[T]) -> Result<(), SavePlanError> {
     if values.is_empty() {
-        return line(text, name, &values);
+        return write_line(text, name, &values);
     }
     writeln!(text, "{name} = [").expect("writing to a string does not fail");
     for value in values {
@@ -295,3 +302,11 @@ impl Source {
 
 /// Gives an operation from a file the type that its system expects. The text is its path in the file.
 pub type ReadOp<'s> = dyn Fn(&Op, &str) -> Result<Op, Problem> + 's;
+
+/// Adds a list with one line for each item, unless it is empty.
+///
+/// # Errors
+/// As [`write_line`].
+pub fn write_list(text: &mut String, name: &str, items: &[impl Serialize]) -> Result<(), SavePlanError> {
+    if items.is_empty() { Ok(()) } else { list(text, name, items) }
+}

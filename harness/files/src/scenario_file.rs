@@ -8,9 +8,8 @@ use toml::de::{DeTable, Deserializer};
 
 use crate::diagnostic::Diagnostics;
 use crate::document::Document;
-use crate::internal::variables;
 use crate::source::Source;
-use crate::{memory, programs};
+use crate::{memory, programs, variables};
 
 impl Source {
     /// Reads the scenario in this text. Its system must be one of `systems`.

@@ -6,8 +6,7 @@ use serde::{Deserialize, Deserializer, Serializer, de, ser};
 use stormglass_plan::scenario::Scenario;
 
 use crate::document::Document;
-use crate::internal::variables;
-use crate::program_tables;
+use crate::{program_tables, variables};
 
 /// The text of a file with this scenario.
 ///

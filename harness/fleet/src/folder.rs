@@ -11,7 +11,7 @@ use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
 use stormglass_explore::sweep::ABORT;
 use stormglass_files::programs::SYSTEM;
-use stormglass_plan::internal::secrets;
+use stormglass_plan::secrets;
 use stormglass_report::Summary;
 use tempfile::Builder;
 

@@ -4,7 +4,8 @@ use std::ops::Range;
 
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
-use stormglass_files::internal::{seeds_per_boot, variables};
+use stormglass_files::program_tables::seeds_per_boot;
+use stormglass_files::variables;
 use stormglass_plan::scenario::Scenario;
 
 use crate::canary::Canary;

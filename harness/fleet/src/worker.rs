@@ -10,8 +10,7 @@ use std::time::{Duration, Instant};
 
 use serde::{Deserialize, Serialize};
 use stormglass_core::random::Seed;
-use stormglass_explore::internal::{Searching, is_try, run_diagnosing, searching};
-use stormglass_explore::{Registry, Sweep};
+use stormglass_explore::{Registry, Searching, Sweep, is_try, searching};
 use stormglass_report::{Summary, Tally};
 
 use crate::folder::RangeOutcome;
@@ -75,7 +74,7 @@ fn run(
     let (mut tally, mut digests, mut reported) = (Tally::default(), DefaultHasher::new(), Instant::now());
     let (case, mut tries) =
         (searching(case, Seed(planned.request.seeds.start), Searching::Never), Vec::new());
-    let swept = run_diagnosing(&Sweep { seeds, jobs: cores() }, &*case, &scenario.expect, &mut |report| {
+    let swept = Sweep { seeds, jobs: cores() }.run_diagnosing(&*case, &scenario.expect, &mut |report| {
         digests.write_u64(report.digest.0);
         match is_try(report.seed) && scenario.expect.is_ok() {
             true => tries.push(report),

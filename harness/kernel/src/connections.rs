@@ -1,10 +1,10 @@
 //! Follows the TCP connections of programs as a proxy would: where requests and answers begin, and what the fault `exchange` does to them.
 
 use fixedbitset::FixedBitSet;
-use stormglass_core::internal::network::Segment;
+use stormglass_core::network::Segment;
 use stormglass_core::sorted::SortedMap;
 use stormglass_plan::fault::{Exchange, ExchangeAction};
-use stormglass_plan::internal::requests;
+use stormglass_plan::requests;
 use stormglass_plan::trigger::NodeEvent;
 
 #[derive(Clone, Debug, Default)]

@@ -2,8 +2,7 @@
 
 use std::cmp::Reverse;
 
-use stormglass_core::disk::{Disk, Loss, Paths, SyncId, WriteMark};
-use stormglass_core::internal::losses_by_path;
+use stormglass_core::disk::{Disk, Loss, Paths, SyncId, WriteMark, losses_by_path};
 use stormglass_core::numbered::sort_by_key;
 use stormglass_core::random::CausalId;
 use stormglass_core::time::Time;

@@ -7,7 +7,7 @@ use stormglass_core::id::{Address, NodeId};
 use stormglass_core::random::CausalId;
 use stormglass_core::sorted::SortedMap;
 use stormglass_core::time::Time;
-use stormglass_plan::internal::points::Point;
+use stormglass_plan::points::Point;
 use stormglass_plan::trigger::{NodeEvent, Stage};
 
 /// The message that has completed an operation.

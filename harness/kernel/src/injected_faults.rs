@@ -3,17 +3,16 @@
 use std::sync::Arc;
 
 use stormglass_core::counts::Counts;
-use stormglass_core::coverage::Coverage;
+use stormglass_core::coverage::{Coverage, WARNED};
 use stormglass_core::excuse::Disturbance;
 use stormglass_core::id::NodeId;
-use stormglass_core::internal::WARNED;
 use stormglass_core::random::CausalId;
 use stormglass_core::sorted::SortedSet;
 use stormglass_core::time::{Duration, Time};
 use stormglass_plan::engine::{BudgetExceeded, Effect, InjectedFault};
-use stormglass_plan::internal::script::SCRIPTED;
 use stormglass_plan::kind::Kind;
 use stormglass_plan::plan::Plan;
+use stormglass_plan::script::SCRIPTED;
 
 use crate::network::Network;
 use crate::script::ScriptState;

@@ -68,7 +68,7 @@
 //! let second = |n| Time::ZERO + Duration::from_secs(n);
 //! let pause = Fault::Pause(Pause { target: Target::Nodes(vec![NodeId(2)]) });
 //! let plan = Plan {
-//!     faults: vec![PlannedFault { id: 0, at: second(2), until: second(4), operations: 0, inject: pause }],
+//!     faults: vec![PlannedFault::new(0, second(2), second(4), pause)],
 //!     ..Plan::quiet("ticking", Cluster::dense(3, 0), Duration::from_secs(10), Seed(1))
 //! };
 //!
@@ -165,14 +165,9 @@ pub use injected_faults::Preempted;
 pub use kernel::Kernel;
 pub use monitored_run::MonitoredRun;
 pub use network::Reset;
+pub use script::STEP_MARK;
 #[doc(hidden)]
 pub use trace_buffer::Tap;
+pub use world::director::{Director, Held};
+pub use world::script::Steps;
 pub use world::{FileSnapshot, HostSnapshot, HostStatus, World};
-
-/// What only the crates of Stormglass share. Nothing here is promised to other programs.
-#[doc(hidden)]
-pub mod internal {
-    pub use crate::script::STEP_MARK;
-    pub use crate::world::director::{Director, Held};
-    pub use crate::world::script::Steps;
-}

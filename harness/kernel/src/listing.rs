@@ -1,11 +1,11 @@
-//! Groups the points of a run into [classes](stormglass_plan::internal::classes). Its size does not grow with the run.
+//! Groups the points of a run into [classes](stormglass_plan::classes). Its size does not grow with the run.
 
 use stormglass_core::disk::Paths;
 use stormglass_core::random::mix;
 use stormglass_core::sorted::SortedMap;
 use stormglass_core::system::Role;
 use stormglass_core::time::{Duration, Time};
-use stormglass_plan::internal::classes::{Block, Class, ClassKind, POINTS_IN_BLOCK, Sighting};
+use stormglass_plan::classes::{Block, Class, ClassKind, POINTS_IN_BLOCK, Sighting};
 use stormglass_plan::trigger::NodeEvent;
 
 /// Later classes are left out.

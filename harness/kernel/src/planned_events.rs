@@ -2,8 +2,8 @@
 
 use stormglass_core::random::{CausalId, Purpose};
 use stormglass_core::time::Time;
-use stormglass_plan::internal::script::waits_for_storm;
 use stormglass_plan::plan::Plan;
+use stormglass_plan::script::waits_for_storm;
 
 use crate::schedule::ControlEvent;
 use crate::world::key_of;

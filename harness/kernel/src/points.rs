@@ -3,8 +3,8 @@
 use stormglass_core::random::CausalId;
 use stormglass_core::sorted::SortedMap;
 use stormglass_core::time::Time;
-use stormglass_plan::internal::points::{Point, Reached, matches_request};
 use stormglass_plan::plan::Plan;
+use stormglass_plan::points::{Point, Reached, matches_request};
 use stormglass_plan::trigger::{NodeEvent, Stage, Trigger};
 
 use crate::listing::Listing;

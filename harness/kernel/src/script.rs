@@ -1,10 +1,9 @@
-//! What the [script](stormglass_plan::internal::script) of a run has done so far.
+//! What the [script](stormglass_plan::script) of a run has done so far.
 
 use std::sync::Arc;
 
 use stormglass_core::counts::Counts;
-use stormglass_core::coverage::Coverage;
-use stormglass_core::internal::WARNED;
+use stormglass_core::coverage::{Coverage, WARNED};
 use stormglass_core::random::CausalId;
 use stormglass_core::sorted::SortedMap;
 use stormglass_core::time::{Duration, Time};

@@ -26,8 +26,8 @@ use stormglass_core::trace::{Logs, Record};
 use stormglass_core::verdict::Verdict;
 use stormglass_plan::change::Addressees;
 use stormglass_plan::engine::{Digest, InjectedFault, Recovery, Run, Stats, Tracing};
-use stormglass_plan::internal::points::{Reached, follows_steps};
 use stormglass_plan::plan::Plan;
+use stormglass_plan::points::{Reached, follows_steps};
 
 use crate::causes::Causes;
 use crate::compiled_once::CompiledOnce;

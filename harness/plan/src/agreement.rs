@@ -2,8 +2,8 @@
 
 use stormglass_core::time::Time;
 
-use crate::internal::points::follows_steps;
 use crate::plan::{Plan, PlannedFault, Timeline};
+use crate::points::follows_steps;
 use crate::trigger::NodeEvent;
 
 impl Plan {

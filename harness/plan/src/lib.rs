@@ -51,7 +51,15 @@ mod environment;
 mod impact;
 mod random;
 #[doc(hidden)]
-pub mod internal;
+pub mod points;
+#[doc(hidden)]
+pub mod script;
+#[doc(hidden)]
+pub mod requests;
+#[doc(hidden)]
+pub mod classes;
+#[doc(hidden)]
+pub mod secrets;
 
 pub use draw::{plan, plan_for};
 #[doc(hidden)]

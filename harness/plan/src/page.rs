@@ -56,7 +56,7 @@ impl Display for Page<'_> {
             writeln!(f)?;
         }
         phases(&plan.timeline, f)?;
-        if let Some(host) = crate::internal::script::host_of(plan) {
+        if let Some(host) = crate::script::host_of(plan) {
             writeln!(
                 f,
                 "script    runs on {host}, and ends the chaos phase; drawn faults wait for its storms"

@@ -17,11 +17,11 @@ use stormglass_core::time::{Duration, Time};
 use crate::boot::Boot;
 use crate::change::Changes;
 use crate::fault::Fault;
-use crate::internal::script::{PlannedScript, REPEATED};
 use crate::latency::Latency;
 use crate::operation::Op;
 use crate::outages::Outages;
 use crate::scenario::{Budget, Expect};
+use crate::script::{PlannedScript, REPEATED};
 use crate::topology::Topology;
 use crate::trigger::{NodeChoice, Trigger};
 

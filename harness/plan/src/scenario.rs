@@ -99,7 +99,7 @@ pub struct Scenario {
     pub promises: Vec<Hazard>,
     /// Set if a script drives the faults.
     #[serde(rename = "scripted")]
-    pub script: Option<crate::internal::script::Script>,
+    pub script: Option<crate::script::Script>,
 }
 
 /// A bug of the system that is known. Its violations are counted apart, and do not fail the run. Other violations still do.

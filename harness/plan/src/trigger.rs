@@ -10,7 +10,7 @@ use serde::{Deserialize, Serialize};
 use stormglass_core::id::NodeId;
 use stormglass_core::time::Duration;
 
-use crate::internal::secrets::without_secret;
+use crate::secrets::without_secret;
 
 /// The point for which a fault or an operation waits.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]

@@ -10,9 +10,7 @@ use stormglass_core::random::Seed;
 use stormglass_core::time::Time;
 use stormglass_core::verdict::Verdict;
 use stormglass_explore::incident::Incident;
-use stormglass_explore::internal::resilience::{
-    Edge, Experiment, ExperimentKind, Measured, ServiceFault, TestResult,
-};
+use stormglass_explore::resilience::{Edge, Experiment, ExperimentKind, Measured, ServiceFault, TestResult};
 use stormglass_plan::scenario::Scenario;
 use stormglass_report::resilience::{Resilience, Surveyed, html};
 use stormglass_report::{Failure, Page, incident_page};

@@ -19,7 +19,9 @@ pub mod table;
 pub mod traces;
 
 use stormglass_story::distributions;
-pub use stormglass_story::{availability, blame, coverage, failure, figures, page, reach, result, totals};
+pub use stormglass_story::{
+    availability, blame, coverage, failure, figures, needs, page, reach, result, totals,
+};
 
 pub use availability::availability_page;
 pub use blame::blame_page;

@@ -5,7 +5,9 @@ use stormglass_core::random::Seed;
 use stormglass_core::verdict::Verdict;
 use stormglass_plan::diagnosis::BeyondPromise;
 use stormglass_plan::scenario::Scenario;
-use stormglass_story::internal::{BeyondGroup, Claims, Status, beyond_promise};
+use stormglass_story::claims::{Claims, Status};
+use stormglass_story::needs::beyond_promise;
+use stormglass_story::totals::BeyondGroup;
 
 use crate::reach::{self, Reached};
 use crate::result::{Outcome, Tally};

@@ -9,10 +9,8 @@ mod markdown;
 mod text;
 
 use stormglass_core::time::Duration;
-pub use stormglass_explore::internal::resilience::Resilience;
-use stormglass_explore::internal::resilience::{
-    Experiment, ExperimentKind, Measured, ServiceFault, TestResult,
-};
+pub use stormglass_explore::resilience::Resilience;
+use stormglass_explore::resilience::{Experiment, ExperimentKind, Measured, ServiceFault, TestResult};
 
 #[cfg(feature = "html")]
 pub use html::html;
@@ -308,7 +306,7 @@ fn seen(measured: &Measured) -> String {
 }
 
 fn lost(measured: &Measured, service: Option<&str>) -> String {
-    let text = |loss: &stormglass_explore::internal::resilience::Loss| match loss.lost {
+    let text = |loss: &stormglass_explore::resilience::Loss| match loss.lost {
         Some(0) => None,
         Some(lost) => Some(format!("{lost} of {} ({})", loss.written, loss.place)),
         None => Some(format!("unreadable ({})", loss.place)),

@@ -15,12 +15,12 @@ use stormglass_core::random::Seed;
 use stormglass_core::verdict::Violation;
 use stormglass_explore::Report;
 use stormglass_explore::failure_groups::{FailureGroup, FailureGroups, MAX_GROUPS, MORE_SEEDS};
-use stormglass_explore::internal::Identity;
+use stormglass_explore::identity::Identity;
 use stormglass_explore::shrink::Signature;
 use stormglass_explore::sweep::ABORT;
 use stormglass_plan::effect::Effect;
-use stormglass_plan::internal::secrets;
 use stormglass_plan::kind::Kind;
+use stormglass_plan::secrets;
 
 use crate::figures::Figures;
 use crate::result::Tally;

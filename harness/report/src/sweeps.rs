@@ -9,7 +9,8 @@ mod markdown;
 use stormglass_core::random::Seed;
 use stormglass_core::verdict::Verdict;
 use stormglass_plan::scenario::Scenario;
-use stormglass_story::internal::{BeyondGroup, beyond_promise};
+use stormglass_story::needs::beyond_promise;
+use stormglass_story::totals::BeyondGroup;
 
 pub use github::github;
 #[cfg(feature = "junit")]

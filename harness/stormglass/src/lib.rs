@@ -68,8 +68,6 @@ pub use stormglass_threads::outside;
 
 pub mod testing;
 mod upgrade;
-#[doc(hidden)]
-pub mod internal;
 
 pub use stormglass_cli::{App, Library};
 pub use stormglass_core::prelude;

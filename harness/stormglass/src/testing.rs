@@ -22,9 +22,8 @@ use std::sync::Arc;
 
 use libtest_mimic::{Arguments, Failed, FormatSetting, Trial};
 use stormglass_alerts::needs_promtool;
-use stormglass_cli::internal::judge_first;
 use stormglass_cli::invocation::{TEST_ARGUMENTS, of_test, of_tested_package};
-use stormglass_cli::plain_test::{execute_in_test, unchecked_alerts, warn_about_unused_plans};
+use stormglass_cli::plain_test::{execute_in_test, judge_first, unchecked_alerts, warn_about_unused_plans};
 use stormglass_cli::{App, Library};
 use stormglass_console::exit::INVALID_INPUT;
 use stormglass_console::output::notice;
@@ -52,13 +51,21 @@ pub use stormglass_sim::testing::check;
 /// ```
 #[must_use]
 pub fn main(registry: fn() -> Registry, library: fn() -> Library) -> ExitCode {
-    run(registry, library, |_| u64::MAX)
+    first_seeds(registry, library, |_| u64::MAX)
 }
 
 /// How many of its seeds are enough for a scenario that must pass.
 type Seeds = fn(&Scenario) -> u64;
 
-pub(crate) fn run(registry: fn() -> Registry, library: fn() -> Library, seeds: Seeds) -> ExitCode {
+/// As [`main`], but a scenario that must pass ends after this number of `seeds`, or later as soon as it is fully checked. With zero seeds, its test
+/// is ignored.
+#[doc(hidden)]
+#[must_use]
+pub fn first_seeds(
+    registry: fn() -> Registry,
+    library: fn() -> Library,
+    seeds: fn(&Scenario) -> u64,
+) -> ExitCode {
     stormglass_cli::start_watchdog();
     let arguments = Arguments::from_args();
     if !arguments.list {

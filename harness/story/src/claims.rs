@@ -10,7 +10,7 @@ mod table;
 
 use serde::Serialize;
 use stormglass_core::evidence::{EACH_CLIENT, Finding, Topic};
-use stormglass_explore::internal::{FAILOVER, REQUESTS};
+use stormglass_explore::evidence::{FAILOVER, REQUESTS};
 use stormglass_plan::scenario::{Expect, Scenario};
 
 use crate::coverage::Checked;

@@ -6,11 +6,11 @@ use stormglass_core::random::Seed;
 use stormglass_core::verdict::{Undecided, Verdict, Violation};
 use stormglass_explore::Minimized;
 use stormglass_explore::blame::{Decided, ForkMode, Moment};
-use stormglass_explore::internal::Identity;
+use stormglass_explore::identity::Identity;
 use stormglass_explore::report::{Line, Report};
 use stormglass_explore::shrink::EndReason;
-use stormglass_plan::internal::secrets;
 use stormglass_plan::scenario::Scenario;
+use stormglass_plan::secrets;
 
 use crate::coverage::Checked;
 use crate::needs;

@@ -28,7 +28,7 @@ pub mod failure;
 pub mod blame;
 pub mod page;
 pub mod result;
-mod claims;
+pub mod claims;
 pub mod coverage;
 pub mod reach;
 pub mod figures;
@@ -42,10 +42,8 @@ pub mod distributions;
 pub mod table;
 #[doc(hidden)]
 pub mod command_line;
-#[doc(hidden)]
-pub mod internal;
 mod kind_name;
-mod needs;
+pub mod needs;
 mod similar_warnings;
 
 #[doc(hidden)]

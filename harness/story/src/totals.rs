@@ -9,7 +9,7 @@ use stormglass_core::reach::Subject;
 use stormglass_explore::Report;
 use stormglass_explore::report::SearchCounts;
 use stormglass_plan::diagnosis::BeyondPromise;
-use stormglass_plan::internal::secrets;
+use stormglass_plan::secrets;
 
 use crate::code::Visits;
 

@@ -25,10 +25,10 @@ use stormglass_plan::scenario::Scenario;
 
 use crate::engines::EngineSet;
 use crate::history::{ClientHistory, HistoryCopier};
-use crate::internal::vocabulary::Vocabulary;
 use crate::judge::CheckInfo;
 use crate::migrations::Migrations;
 use crate::simulation::{FinishedRun, Simulation};
+use crate::vocabulary::Vocabulary;
 
 /// A system under test with its judges and engines.
 pub trait AnySystem: Send + Sync {

@@ -20,7 +20,7 @@ use crate::whole_run::WholeRun;
 
 /// The cases of a warning.
 #[doc(hidden)]
-pub const WARNED: &str = stormglass_core::internal::WARNED;
+pub const WARNED: &str = stormglass_core::coverage::WARNED;
 
 pub(crate) type OwnFigures<S> = fn(&WholeRun<'_, S>) -> Vec<Figure>;
 pub(crate) type MeasuredFigures<S> = fn(&WholeRun<'_, S>, &Measures) -> Vec<Figure>;
@@ -189,7 +189,7 @@ fn evaluate(steps: &dyn Steps, plan: &Plan, run: &mut FinishedRun, wanted: &dyn 
         }
     }
     figures.append(&mut later);
-    let always = [WARNED, crate::internal::SERVICE_MEMBERS, crate::internal::SERVICE_JOBS];
+    let always = [WARNED, crate::service_counts::SERVICE_MEMBERS, crate::service_counts::SERVICE_JOBS];
     run.counts.add(&counts);
     run.counts.cases.retain(|(check, cases)| always.contains(&cases.of) || wanted(check));
     run.figures = figures;

@@ -33,7 +33,14 @@ mod migrations;
 mod recovery_objective;
 mod serving;
 #[doc(hidden)]
-pub mod internal;
+pub mod boot_progress;
+#[doc(hidden)]
+pub mod incidents;
+#[doc(hidden)]
+pub mod log_lines;
+#[doc(hidden)]
+pub mod vocabulary;
+pub mod service_counts;
 
 pub use any_system::{AnySystem, ConfiguredSystem};
 pub use engines::{AddEngines, EngineInfo, EngineSet, KernelOnly};
@@ -44,8 +51,10 @@ pub use history::{ClientHistory, HistoryCopier};
 pub use judge::CheckInfo;
 pub use judgement::Judgement;
 pub use lost_writes::linearizable_kv_losses;
+pub use measuring::{CUT_OFF, cut_off_figure};
 pub use measuring::{due_operations, served_at};
 pub use migrations::{Migrations, NameKind};
+pub use recovers::streams::{EVERY_KIND, Streams};
 pub use recovery_objective::RecoveryObjective;
 pub use serving::Absence;
 pub use simulation::{FinishedRun, Simulation};

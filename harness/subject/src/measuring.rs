@@ -3,7 +3,6 @@
 use std::collections::{BTreeSet, VecDeque};
 use std::ops::Range;
 
-use stormglass_availability::internal::cut_off_waits;
 use stormglass_availability::{ClusterEvents, FaultSpan, Label, Measures, RequestResult, Requests};
 use stormglass_core::cluster::Cluster;
 use stormglass_core::excuse::{Disturbance, Harm};
@@ -18,7 +17,7 @@ use stormglass_plan::engine::InjectedFault;
 use stormglass_plan::fault::Fault;
 use stormglass_plan::plan::{Plan, PlannedOperation};
 
-use crate::internal::incidents::steps;
+use crate::incidents::steps;
 use crate::simulation::FinishedRun;
 
 /// A history with the kinds of operations, and without results.
@@ -174,7 +173,7 @@ pub const CUT_OFF: &str = "waits of clients that a fault stopped or cut off";
 #[must_use]
 pub fn cut_off_figure(plan: &Plan, run: &FinishedRun, measures: &Measures) -> Option<Figure> {
     let cluster = std::cell::LazyCell::new(|| plan.placed_cluster());
-    let waits = cut_off_waits(measures).iter().filter_map(|wait| {
+    let waits = measures.cut_off_waits().iter().filter_map(|wait| {
         let region = cluster.place_of(wait.client.into()).region;
         let (mut cuts, mut outages) = (Vec::new(), Vec::new());
         for injected in &run.injected_faults {

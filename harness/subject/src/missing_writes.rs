@@ -18,7 +18,7 @@ use stormglass_core::verdict::Verdict;
 use stormglass_plan::plan::Plan;
 
 use crate::history::Outline;
-use crate::internal::incidents::{Incident, Origin, incidents};
+use crate::incidents::{Incident, Origin, incidents};
 
 /// Writes that were on their way have arrived after this time, or after half of a shorter absence.
 const ON_THEIR_WAY: Duration = Duration::from_secs(1);

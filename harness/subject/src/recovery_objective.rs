@@ -27,7 +27,6 @@
 
 use std::ops::Range;
 
-use stormglass_availability::internal::cut_off_waits;
 use stormglass_availability::{Interruption, Measures};
 use stormglass_core::counts::Counts;
 use stormglass_core::coverage::Coverage;
@@ -35,8 +34,7 @@ use stormglass_core::evidence::Topic;
 use stormglass_core::excuse::Harm;
 use stormglass_core::figure::Figure;
 use stormglass_core::time::{Duration, Time};
-use stormglass_core::verdict::{Involved, ViolationDetails};
-use stormglass_core::verdict::{Verdict, Violation};
+use stormglass_core::verdict::{Involved, Verdict, Violation, ViolationDetails};
 use stormglass_plan::engine::InjectedFault;
 use stormglass_plan::plan::Plan;
 
@@ -117,7 +115,7 @@ impl<'a> RecoveryObjective<'a> {
         };
         figures.append(&mut self.figures(measures, &waits));
         figures.extend(cut_off_figure(plan, run, measures));
-        Topic::Objective.claim(Measures::RTO, &mut counts).exempt(cut_off_waits(measures).len(), CUT_OFF);
+        Topic::Objective.claim(Measures::RTO, &mut counts).exempt(measures.cut_off_waits().len(), CUT_OFF);
         let missed = measures.interruptions().iter().find(|it| verdict.is_ok() && it.length() > self.rto);
         let excuse = missed.map(|it| Verdict::unknown(WITHIN_BOUNDS.name, excuse(check, plan, run, it)));
         Recoveries { judgement: Judgement::new(verdict, coverage), figures, counts, excuse }

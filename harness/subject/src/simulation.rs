@@ -16,10 +16,10 @@ use stormglass_core::time::Time;
 use stormglass_core::trace::{Logs, Record, Trace};
 use stormglass_core::verdict::Verdict;
 use stormglass_kernel::{Answer, HostSnapshot, MonitoredRun};
+use stormglass_plan::classes::Class;
 use stormglass_plan::engine::{BudgetExceeded, Digest, InjectedFault, Recovery, Run, Stats};
-use stormglass_plan::internal::classes::Class;
-use stormglass_plan::internal::points::Reached;
 use stormglass_plan::plan::Plan;
+use stormglass_plan::points::Reached;
 use stormglass_plan::problem::Problem;
 use stormglass_plan::workload::Operations;
 

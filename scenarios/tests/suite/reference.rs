@@ -60,7 +60,7 @@ fn the_reference_of_faults_is_up_to_date() {
 
 #[test]
 fn the_reference_of_compose_keys_is_up_to_date() {
-    let rows = stormglass_compose::internal::keys_by_place().map(|(place, keys)| {
+    let rows = stormglass_compose::keys_by_place().map(|(place, keys)| {
         let [used, idle, refused] = keys.map(|words| code(words.split_whitespace()));
         [place.to_owned(), used, idle, refused]
     });

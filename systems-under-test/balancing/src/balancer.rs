@@ -73,8 +73,6 @@ mod client;
 mod conditions;
 mod bugs;
 mod monitors;
-#[doc(hidden)]
-pub mod internal;
 
 pub use attempts::{Balancer, Next};
 pub use breaker::BreakerSettings;
@@ -88,7 +86,22 @@ pub use message::{Answer, AttemptId, Message, Order, RequestId, Timer};
 pub use monitors::{Member, monitors};
 pub use node::FleetNode;
 pub(crate) use promises::is_owed;
-pub use queue::{Admission, Queue};
+pub use queue::{Admission, Dropped, Queue};
 pub use reporter::Reporter;
 pub use settings::{Deadlines, Policy, Settings, Sharing};
 pub use system::Balancing;
+
+impl<T> Balancer<T> {
+    /// Lets the attempts time out now whose servers have been taken down, so that they are retried while their clients still wait.
+    pub fn abandon_dead_servers(&mut self, cx: &mut dyn Host) {
+        let pool = &self.pool;
+        for (&id, attempt) in &mut self.in_flight {
+            if candidates::weight_in(&pool.candidates.servers, attempt.to).is_none()
+                && !pool.health.is_up(attempt.to)
+            {
+                attempt.is_abandoned = true;
+                cx.set_timer(Timer::Attempt(id), stormglass_core::time::Duration::ZERO);
+            }
+        }
+    }
+}

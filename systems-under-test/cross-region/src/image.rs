@@ -108,3 +108,11 @@ impl Imager {
 fn ends(state: &RegionState) -> impl Iterator<Item = RecordId> {
     state.streams.iter().map(|stream| stream.lineage.last())
 }
+
+impl Image {
+    /// The last record of the region's own stream.
+    #[must_use]
+    pub const fn last_record(&self) -> RecordId {
+        self.last
+    }
+}

@@ -106,16 +106,6 @@ pub use store::{RegionRaft, Store};
 pub use stream::{Lineage, Record, RecordId, Request};
 pub use system::{CrossRegion, Settings};
 
-/// What only the crates of Stormglass share. Nothing here is promised to other programs.
-#[doc(hidden)]
-pub mod internal {
-    /// The last record of the region's own stream in an image.
-    #[must_use]
-    pub const fn last_record(image: &crate::Image) -> crate::RecordId {
-        image.last
-    }
-}
-
 // `embed_raft!` uses them.
 #[doc(hidden)]
 pub use stormglass_kit::{Embeds, Part};

@@ -59,8 +59,8 @@ impl Member for Serving {
         Some(&self.server.as_ref()?.reporter)
     }
 
-    fn last_dropped(&self) -> Option<balancer::internal::Dropped> {
-        balancer::internal::last_dropped(&self.server.as_ref()?.queue)
+    fn last_dropped(&self) -> Option<balancer::Dropped> {
+        self.server.as_ref()?.queue.last_dropped()
     }
 
     fn queued(&self) -> Option<usize> {

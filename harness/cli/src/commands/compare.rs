@@ -9,7 +9,7 @@ use std::ops::Range;
 use std::path::{Path, PathBuf};
 
 use clap::{Args, ValueEnum};
-use stormglass_explore::internal::has_survey;
+use stormglass_explore::survey::has_survey;
 use stormglass_files::Override;
 use stormglass_report::comparison::{Comparison, Parameter, Variant};
 use stormglass_report::resilience::{self, Surveyed};

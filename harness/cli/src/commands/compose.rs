@@ -4,8 +4,8 @@ use std::io::Write;
 use std::path::{Path, PathBuf};
 
 use clap::Args;
-use stormglass_compose::internal::Files;
-use stormglass_files::internal::variables::{self, Reference};
+use stormglass_compose::Files;
+use stormglass_files::variables::{self, Reference};
 use toml::Table;
 
 use crate::app::App;

@@ -4,7 +4,7 @@ use std::env;
 use std::io::Write;
 
 use clap::Args;
-use stormglass_programs::internal::cache;
+use stormglass_programs::cache;
 
 use crate::app::App;
 use crate::exit::{ExitStatus, UsageError};

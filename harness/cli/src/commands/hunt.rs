@@ -12,14 +12,13 @@ use std::sync::Arc;
 
 use clap::Args;
 use stormglass_alerts::AlertCheck;
-use stormglass_console::internal::beyond_promise;
 use stormglass_core::random::Seed;
 use stormglass_core::time::Duration;
-use stormglass_explore::Case;
-use stormglass_explore::internal::{Searching, searching};
 use stormglass_explore::shrink::Effort;
+use stormglass_explore::{Case, Searching, searching};
 use stormglass_files::Override;
 use stormglass_plan::scenario::Scenario;
+use stormglass_report::needs::beyond_promise;
 use stormglass_report::reach::Reached;
 
 use crate::app::App;

@@ -3,9 +3,9 @@
 use std::io::Write;
 
 use clap::Args;
-use stormglass_console::internal::Keeper;
 use stormglass_console::keep::Keeping;
-use stormglass_explore::internal::Origin;
+use stormglass_console::keep::forms::Keeper;
+use stormglass_explore::keep::Origin;
 use stormglass_explore::shrink::Effort;
 use stormglass_files::Override;
 

@@ -8,8 +8,7 @@ use std::io::Write;
 use std::path::PathBuf;
 
 use clap::{Args, ValueEnum};
-use stormglass_console::internal::print_events;
-use stormglass_console::replay::{self, Shown};
+use stormglass_console::replay::{self, Shown, print_events};
 use stormglass_core::id::Address;
 use stormglass_core::time::{Duration, Time};
 use stormglass_explore::incident::Messages;

@@ -8,12 +8,13 @@ use std::ops::Range;
 
 use clap::Args;
 use stormglass_alerts::{AlertCheck, needs_promtool};
-use stormglass_console::internal::denies_stale;
+use stormglass_console::kept::judging::denies_stale;
 use stormglass_core::random::Seed;
 use stormglass_core::verdict::{Undecided, Verdict};
-use stormglass_explore::internal::{Searching, has_survey, searching};
+use stormglass_explore::survey::has_survey;
+use stormglass_explore::{Searching, searching};
 use stormglass_files::Override;
-use stormglass_files::internal::compose_files::is_compose;
+use stormglass_files::compose_files::is_compose;
 use stormglass_logging::Directives;
 use stormglass_plan::scenario::Scenario;
 use stormglass_report::reach::Reached;

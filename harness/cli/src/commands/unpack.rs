@@ -3,9 +3,9 @@
 use std::io::{self, ErrorKind, Write};
 
 use clap::Args;
-use stormglass_files::Override;
-use stormglass_files::internal::{packages_in, variables};
-use stormglass_programs::internal::cache;
+use stormglass_files::program_tables::packages_in;
+use stormglass_files::{Override, variables};
+use stormglass_programs::cache;
 use toml::{Table, Value};
 
 use crate::app::App;

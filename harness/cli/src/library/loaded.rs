@@ -4,8 +4,8 @@ use std::path::{Path, PathBuf};
 
 use stormglass_alerts::AlertCheck;
 use stormglass_explore::{Case, Registry, Subject, unreached_points};
+use stormglass_files::compose_files::is_compose;
 use stormglass_files::composed::Composed;
-use stormglass_files::internal::compose_files::is_compose;
 use stormglass_files::{Override, Source};
 use stormglass_plan::problem::Problem;
 use stormglass_plan::scenario::Scenario;

@@ -4,7 +4,7 @@ use std::path::{Path, PathBuf};
 
 use stormglass_files::Source;
 use stormglass_files::composed::sibling;
-use stormglass_files::internal::runs_real_programs;
+use stormglass_files::program_tables::runs_real_programs;
 
 use super::Shipped;
 use crate::containers::{self, Use};

@@ -1,7 +1,7 @@
 //! The failures of a sweep that are beyond the promise of their scenario.
 
-use stormglass_console::internal::beyond_promise;
 use stormglass_core::verdict::Verdict;
+use stormglass_report::needs::beyond_promise;
 use stormglass_report::sweeps::ReportedFailure;
 
 use super::result::SweepResult;

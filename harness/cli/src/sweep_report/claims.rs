@@ -2,9 +2,9 @@
 
 use std::io::Write;
 
-use stormglass_console::internal::beyond_promise;
 use stormglass_plan::boot;
 use stormglass_report::figures::with_unit;
+use stormglass_report::needs::beyond_promise;
 use stormglass_report::reach::Reached;
 use stormglass_report::table::fault_table;
 

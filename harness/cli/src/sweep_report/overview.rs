@@ -2,7 +2,7 @@
 
 use std::path::{Path, PathBuf};
 
-use stormglass_console::internal::beyond_promise;
+use stormglass_report::needs::beyond_promise;
 use stormglass_report::overview::{Overview, Sweep};
 use stormglass_report::resilience;
 

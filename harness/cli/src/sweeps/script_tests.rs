@@ -5,11 +5,10 @@ use std::sync::atomic::Ordering;
 use std::sync::mpsc::{self, RecvTimeoutError};
 use std::{panic, thread};
 
-use stormglass_explore::internal::run_tests;
-use stormglass_explore::{Case, Registry, Sweep};
+use stormglass_explore::{Case, Registry, Sweep, run_tests};
 use stormglass_files::Override;
-use stormglass_plan::internal::script;
 use stormglass_plan::scenario::Scenario;
+use stormglass_plan::script;
 use stormglass_report::Tally;
 
 use super::PreparedSweep;

@@ -6,7 +6,7 @@ use std::path::{Path, PathBuf};
 use std::time::Duration;
 
 use stormglass_core::random::Seed;
-use stormglass_explore::internal::{FailedRun, Kept, KeptFile, Origin, Renewed, Tested, Tuning, Written};
+use stormglass_explore::keep::{FailedRun, Kept, KeptFile, Origin, Renewed, Tested, Tuning, Written};
 use stormglass_explore::shrink::EndReason;
 use stormglass_explore::{Registry, audited};
 use stormglass_files::Source;

@@ -3,7 +3,7 @@
 use std::path::Path;
 
 use stormglass_core::random::Seed;
-use stormglass_explore::internal::{Evidence, FailedRun, Kept, Tested};
+use stormglass_explore::keep::{Evidence, FailedRun, Kept, Tested};
 use stormglass_explore::{Case, Report, audited};
 use stormglass_files::Source;
 use stormglass_plan::problem::Problem;
@@ -14,9 +14,8 @@ use stormglass_story::failure::{Failure, failure_page};
 use super::opening::{FindScenario, Opened, open};
 use super::{missing_violation, unchecked};
 use crate::exit::ExitStatus;
-use crate::internal::announce;
 use crate::invocation::failures_folder;
-use crate::output::warn_about;
+use crate::output::{announce, warn_about};
 use crate::single_run::checks_of;
 use crate::{Console, files, plan_file, progress};
 

@@ -1,6 +1,6 @@
 //! Opens a kept failure together with its scenario.
 
-use stormglass_explore::internal::{Kept, KeptFile, Origin};
+use stormglass_explore::keep::{Kept, KeptFile, Origin};
 use stormglass_explore::{Case, Registry};
 use stormglass_files::Source;
 

@@ -72,7 +72,7 @@ pub fn execute_basic(test: &PlainTest, words: Vec<String>) -> Result<ExitStatus,
     };
     let shown = Shown { console: test.console(), find: keeper.find, run, minimized, can_be_minimized: true };
     if arguments.traces {
-        shown.print_events(Tracing::On, out)?;
+        replay::print_events(&shown.run, Tracing::On, &[], out)?;
     }
     shown.print(None, out)
 }

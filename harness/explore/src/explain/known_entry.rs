@@ -2,11 +2,10 @@
 //!
 //! Its pattern has the summary, and the line of a log that best names the cause. Only what differs between runs is left open: numbers, times and ids.
 
-use stormglass_core::verdict::Violation;
-use stormglass_core::verdict::ViolationDetails;
+use stormglass_core::verdict::{Violation, ViolationDetails};
 use stormglass_plan::hazard::Hazard;
-use stormglass_plan::internal::secrets;
-use stormglass_subject::internal::log_lines::stable_words;
+use stormglass_plan::secrets;
+use stormglass_subject::log_lines::stable_words;
 use toml::Value;
 
 use crate::prepare::{Trial, WHOLE_MESSAGE};

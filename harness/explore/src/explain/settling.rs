@@ -5,7 +5,7 @@
 
 use std::sync::Arc;
 
-use stormglass_core::internal::CheckFacts;
+use stormglass_core::check_facts::CheckFacts;
 use stormglass_core::random::Seed;
 use stormglass_core::system::Role;
 use stormglass_core::time::{Duration, Time};

@@ -39,7 +39,7 @@ use stormglass_core::verdict::{Violation, ViolationDetails};
 use stormglass_plan::engine::InjectedFault;
 use stormglass_plan::plan::Plan;
 
-use stormglass_subject::internal::vocabulary::Vocabulary;
+use stormglass_subject::vocabulary::Vocabulary;
 use stormglass_subject::{AnySystem, ClientHistory, Simulation};
 
 use crate::host_names::HostNames;

@@ -3,17 +3,15 @@
 
 use std::collections::BTreeSet;
 
-use stormglass_availability::internal::{cut_off_waits, outages, served_by};
 use stormglass_availability::{GapEnd, Measures, Unavailable};
 use stormglass_core::evidence::{Finding, Topic};
 use stormglass_core::time::Duration;
 use stormglass_core::verdict::Verdict;
 use stormglass_plan::plan::Plan;
-use stormglass_subject::FinishedRun;
 use stormglass_subject::history::Outline;
-use stormglass_subject::internal::cut_off_figure;
-use stormglass_subject::internal::incidents::{Origin, incidents};
+use stormglass_subject::incidents::{Origin, incidents};
 use stormglass_subject::judge::{AVAILABILITY, WITHIN_BOUNDS};
+use stormglass_subject::{FinishedRun, cut_off_figure};
 
 use crate::prepare::Trial;
 
@@ -41,10 +39,11 @@ pub(super) fn judge(trial: &Trial, run: &mut FinishedRun, outline: &Outline, ver
     let counts_cuts =
         has_rto && trial.is_enabled(WITHIN_BOUNDS.name) && cut_off_figure(plan, run, &measures).is_some();
     let mut waits =
-        measures.interruptions().iter().chain(cut_off_waits(&measures).iter().filter(|_| counts_cuts));
-    let is_waiting = waits.any(|it| it.span.start < latest && served_by(it) >= heal);
+        measures.interruptions().iter().chain(measures.cut_off_waits().iter().filter(|_| counts_cuts));
+    let is_waiting = waits.any(|it| it.span.start < latest && it.served_by() >= heal);
     let is_away = bounds.filter(|it| it.unavailable_at_most.is_some()).is_some_and(|bounds| {
-        outages(bounds, &measures)
+        measures
+            .judged_outages(bounds)
             .any(|it| it.from < latest && (it.until >= heal || outlasts_requests(it, plan)))
     });
     let (check, claim) = match (is_waiting, is_away) {
@@ -75,7 +74,7 @@ pub(super) fn judge_unseen_end(
         return;
     };
     let has_steps = || incidents(plan, run).iter().any(|it| matches!(it.origin, Origin::Step(_)));
-    let unseen = outages(bounds, measures).find(|it| {
+    let unseen = measures.judged_outages(bounds).find(|it| {
         plan.timeline.settle.since(it.from) > most
             && outlasts_requests(it, plan)
             && (!it.causes.is_empty() || has_steps())

@@ -8,10 +8,11 @@ use stormglass_core::coverage::Coverage;
 use stormglass_core::evidence::{Finding, Topic};
 use stormglass_core::verdict::Verdict;
 use stormglass_plan::kind::Kind;
-use stormglass_subject::internal::incidents::{Incident, incidents};
-use stormglass_subject::internal::{EVERY_KIND, SERVICE_CHECKS, SERVICE_JOBS, SERVICE_MEMBERS, count_reads};
+use stormglass_subject::incidents::{Incident, incidents};
 use stormglass_subject::judge::RECOVERS;
-use stormglass_subject::{FinishedRun, WARNED};
+use stormglass_subject::missing_writes::count_reads;
+use stormglass_subject::service_counts::{SERVICE_CHECKS, SERVICE_JOBS, SERVICE_MEMBERS};
+use stormglass_subject::{EVERY_KIND, FinishedRun, WARNED};
 
 use super::{JudgedRun, VACUITY};
 use crate::prepare::Trial;

@@ -1,6 +1,5 @@
 //! Turns the measures of a run into the figures of its report.
 
-use stormglass_availability::internal::cut_off_waits;
 use stormglass_availability::{BoundScope, Bounds, Measures, Scope};
 use stormglass_core::figure::Figure;
 use stormglass_core::time::Duration;
@@ -82,7 +81,7 @@ fn outage_of_one_kind(bounds: &Bounds, measures: &Measures) -> Option<Figure> {
     let (scope, gap) =
         kinds.filter_map(|it| Some((&it.scope, it.longest.as_ref()?))).max_by_key(|it| it.1.length())?;
     let is_noticed =
-        measures.interruptions().iter().chain(cut_off_waits(measures)).any(|it| it.length() > rto);
+        measures.interruptions().iter().chain(measures.cut_off_waits()).any(|it| it.length() > rto);
     (gap.length() > rto && !is_noticed).then(|| {
         Figure::time(OUTAGE_OF_ONE_KIND, gap.length()).about(format!(
             "no {scope} succeeded from {}; that is longer than `rto`, which any success meets",

@@ -4,9 +4,9 @@ use stormglass_core::counts::Counts;
 use stormglass_core::coverage::Coverage;
 use stormglass_core::sorted::SortedMap;
 use stormglass_plan::engine::InjectedFault;
-use stormglass_plan::internal::script::is_tried;
 use stormglass_plan::kind::Kind;
 use stormglass_plan::plan::Plan;
+use stormglass_plan::script::is_tried;
 
 use crate::report::TARGETS;
 

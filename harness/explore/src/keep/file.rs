@@ -5,7 +5,7 @@
 use serde::{Deserialize, Serialize};
 use stormglass_core::time::{Duration, Time};
 use stormglass_files::plan_file::SavePlanError;
-use stormglass_files::plan_file::internal::{parse, write_line, write_list};
+use stormglass_files::plan_file::{write_line, write_list};
 use stormglass_files::{Diagnostics, Source};
 use stormglass_plan::problem::Problem;
 
@@ -70,12 +70,12 @@ impl KeptFile {
         if !source.text.contains("kept") {
             return Ok(None);
         }
-        let Document::<serde::de::IgnoredAny> { kept_format, kept } = parse(source)?;
+        let Document::<serde::de::IgnoredAny> { kept_format, kept } = source.parse()?;
         let restore = "restore the file from version control";
         let problem = match (kept_format, kept) {
             (None, None) => return Ok(None),
             (Some(FORMAT), Some(_)) => {
-                let file = parse::<Document<KeptFile>>(source)?.kept;
+                let file = source.parse::<Document<KeptFile>>()?.kept;
                 let Some(problem) = file.as_ref().and_then(KeptFile::problem) else { return Ok(file) };
                 problem
             }

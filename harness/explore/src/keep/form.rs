@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use serde::{Deserialize, Serialize};
 use stormglass_core::random::Ratio;
 use stormglass_core::time::{Duration, Time};
-use stormglass_files::plan_file::internal::OperationLine;
+use stormglass_files::plan_file::OperationLine;
 use stormglass_plan::fault::{Crash, Fault};
 use stormglass_plan::kind::{Family, Kind};
 use stormglass_plan::plan::{Disks, Network, Plan, PlannedFault, Timeline};

@@ -1,6 +1,6 @@
 //! What the forms of a failure stand on, and how far they may depart from it without accusing correct code.
 
-use stormglass_core::internal::CheckFacts;
+use stormglass_core::check_facts::CheckFacts;
 use stormglass_core::random::Ratio;
 use stormglass_core::time::{Duration, Time};
 use stormglass_plan::fault::Target;

@@ -3,10 +3,10 @@
 use stormglass_core::id::NodeId;
 use stormglass_core::system::Role;
 use stormglass_core::time::{Duration, Time};
-use stormglass_files::plan_file::internal::OperationLine;
+use stormglass_files::plan_file::OperationLine;
 use stormglass_plan::fault::{Fault, Target, TargetNode};
-use stormglass_plan::internal::points::{Point, Reached};
 use stormglass_plan::plan::PlannedFault;
+use stormglass_plan::points::{Point, Reached};
 use stormglass_plan::trigger::{NodeChoice, NodeEvent, Stage, Trigger};
 
 use super::form::{Form, is_bounded};

@@ -8,7 +8,7 @@ use stormglass_availability::LeadershipChange;
 use stormglass_core::time::Time;
 use stormglass_core::verdict::{Verdict, Violation};
 use stormglass_plan::engine::InjectedFault;
-use stormglass_plan::internal::points::Reached;
+use stormglass_plan::points::Reached;
 use stormglass_subject::Simulation;
 use stormglass_threads::outside::thread_builder;
 

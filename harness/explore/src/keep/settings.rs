@@ -6,9 +6,9 @@
 use std::collections::BTreeMap;
 
 use stormglass_core::random::mix;
-use stormglass_plan::internal::secrets;
 use stormglass_plan::plan::Plan;
 use stormglass_plan::scenario::Scenario;
+use stormglass_plan::secrets;
 use toml::{Table, Value};
 
 /// The written faults. They do not replace those of the plan.

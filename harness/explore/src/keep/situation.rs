@@ -6,9 +6,9 @@ use serde::{Deserialize, Serialize};
 use stormglass_core::sorted::SortedSet;
 use stormglass_core::time::Time;
 use stormglass_plan::engine::InjectedFault;
-use stormglass_plan::internal::points::{Point, Reached};
 use stormglass_plan::kind::Kind;
 use stormglass_plan::plan::Plan;
+use stormglass_plan::points::{Point, Reached};
 use stormglass_plan::trigger::{NodeEvent, Stage};
 use stormglass_subject::history::Outline;
 

@@ -4,7 +4,7 @@ use stormglass_core::numbered::sort_by_number;
 use stormglass_core::system::Role;
 use stormglass_core::time::{Duration, Time};
 use stormglass_plan::fault::Target;
-use stormglass_plan::internal::points::Point;
+use stormglass_plan::points::Point;
 
 use stormglass_plan::plan::{PlannedFault, Timeline};
 use stormglass_plan::trigger::{NodeEvent, Stage, Trigger};

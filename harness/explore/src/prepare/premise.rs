@@ -3,7 +3,7 @@
 //! A built-in check knows what each fault excuses, so it holds in every plan. An assertion may hold only under the faults that its scenario
 //! writes: "the old leader acknowledges nothing" is false unless that leader is cut off.
 
-use stormglass_core::internal::{Assertions, CheckFacts};
+use stormglass_core::check_facts::{Assertions, CheckFacts};
 use stormglass_subject::judge::{AVAILABILITY, RECOVERS, WITHIN_BOUNDS};
 
 use super::Trial;
@@ -13,9 +13,7 @@ impl Trial {
     /// Whether this check is an assertion of the user, whatever faults or planted bug the plan has. The monitors of the shipped systems
     /// count too, because these are written like any other system.
     pub(crate) fn is_assertion(&self, check: &str) -> bool {
-        if [PANIC, ABORT, stormglass_plan::change::CHECK, stormglass_plan::internal::script::CHECK]
-            .contains(&check)
-        {
+        if [PANIC, ABORT, stormglass_plan::change::CHECK, stormglass_plan::script::CHECK].contains(&check) {
             return true;
         }
         let subject = &self.setup.subject;

@@ -5,10 +5,10 @@ use std::sync::Arc;
 use stormglass_core::random::Seed;
 use stormglass_plan::boot::are_shared;
 use stormglass_plan::configure::{Configuration, known_roles};
-use stormglass_plan::internal::script;
 use stormglass_plan::nemesis::{Profile, Shape};
 use stormglass_plan::problem::Problem;
 use stormglass_plan::scenario::Scenario;
+use stormglass_plan::script;
 use stormglass_subject::{AnySystem, CheckInfo};
 
 use super::checks::{expand_exceptions, known_checks};

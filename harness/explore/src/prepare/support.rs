@@ -2,9 +2,9 @@
 
 use stormglass_plan::configure::known_roles;
 use stormglass_plan::fault::Fault;
-use stormglass_plan::internal::points::needs_steps;
 use stormglass_plan::kind::Kind;
 use stormglass_plan::plan::{Plan, PlannedFault};
+use stormglass_plan::points::needs_steps;
 use stormglass_plan::problem::Problem;
 
 use stormglass_plan::trigger::{NodeEvent, Trigger};
@@ -83,9 +83,7 @@ pub(crate) fn check_plan(
     system: &dyn ConfiguredSystem,
     plan: &Plan,
 ) -> Result<(), Problem> {
-    if plan.script.is_some()
-        && subject.checks().iter().all(|it| it.name != stormglass_plan::internal::script::CHECK)
-    {
+    if plan.script.is_some() && subject.checks().iter().all(|it| it.name != stormglass_plan::script::CHECK) {
         return Err(Problem::new("script", "the plan was made for a script, and the test has none"));
     }
     system.check_cluster(plan)?;

@@ -10,9 +10,9 @@ use stormglass_kernel::Kernel;
 use stormglass_logging::Directives;
 use stormglass_plan::engine::Engine as _;
 use stormglass_plan::hazard::Hazard;
-use stormglass_plan::internal::script;
 use stormglass_plan::plan::Plan;
 use stormglass_plan::problem::Problem;
+use stormglass_plan::script;
 use stormglass_subject::{AnySystem, ConfiguredSystem, EngineInfo};
 use stormglass_threads::Resident;
 

@@ -4,7 +4,7 @@ use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Arc, Mutex, PoisonError};
 
 use stormglass_core::time::Time;
-use stormglass_plan::internal::classes::Class;
+use stormglass_plan::classes::Class;
 use stormglass_plan::plan::Plan;
 use stormglass_subject::Simulation;
 use stormglass_subject::history::Outline;

@@ -83,3 +83,11 @@ fn catch(work: &mut dyn FnMut()) -> Result<(), Panic> {
 pub(crate) fn pending(count: usize) -> Vec<String> {
     SEEN.with_borrow(|seen| seen[seen.len().saturating_sub(count)..].iter().map(Panic::line).collect())
 }
+
+/// Runs code of the user. Its panic is not printed.
+///
+/// # Errors
+/// The message and the place of the panic.
+pub fn catch_located<T>(work: impl FnOnce() -> T) -> Result<T, (String, Option<String>)> {
+    catch_panic(work).map_err(|panic| (panic.message().to_owned(), panic.location))
+}

@@ -6,8 +6,8 @@ use stormglass_plan::problem::{Part, Problem, nearest};
 use toml::{Table, Value};
 
 use super::{Reader, sibling};
+use crate::compose_files;
 use crate::diagnostic::Diagnostics;
-use crate::internal::compose_files;
 use crate::source::{Source, Step, steps};
 
 /// The keys that a scenario does not take from its base.

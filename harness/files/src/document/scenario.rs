@@ -114,7 +114,7 @@ pub(crate) struct Document {
     stack: Option<Written<Stack>>,
     /// Only a scenario that was written by a program has it.
     #[schemars(skip)]
-    scripted: Option<stormglass_plan::internal::script::Script>,
+    scripted: Option<stormglass_plan::script::Script>,
     /// A scenario file, by its path from the folder of this one, from which this one takes all keys that it lacks, except `name`, `about`, `expect`,
     /// `known` and `promises`. Tables are merged key by key. All other values, also lists, are replaced. It can also be a Compose file, or a list of them as for `-f`.
     extends: Option<Extends>,

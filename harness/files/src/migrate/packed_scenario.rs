@@ -9,12 +9,12 @@ use stormglass_plan::alerts::{ExpectedAlert, Resolution};
 use stormglass_plan::change::Changes;
 use stormglass_plan::configure::{settings, to_table};
 use stormglass_plan::hazard::Hazard;
-use stormglass_plan::internal::script::Script;
 use stormglass_plan::kind::Kind;
 use stormglass_plan::modes::Mode;
 use stormglass_plan::nemesis::Shape;
 use stormglass_plan::problem::Problem;
 use stormglass_plan::scenario::{KnownFailure, Scenario};
+use stormglass_plan::script::Script;
 use stormglass_plan::trigger::Trigger;
 
 const KEY: &str = "stormglass";

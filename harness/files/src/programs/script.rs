@@ -4,8 +4,8 @@ use std::collections::BTreeMap;
 
 use serde::Deserialize;
 use stormglass_core::time::Duration;
-use stormglass_plan::internal::script;
 use stormglass_plan::scenario::Scenario;
+use stormglass_plan::script;
 
 use super::{File, Limits, TextOr, cores};
 

@@ -14,10 +14,10 @@ use stormglass_console::test_sweep::warn_about;
 use stormglass_core::history::{History, Outcome};
 use stormglass_core::verdict::Verdict;
 use stormglass_linearizability::{Model, linearizable};
-use stormglass_plan::internal::script;
 use stormglass_plan::kind::Kind;
 use stormglass_plan::nemesis::{Nemesis, Profile};
 use stormglass_plan::scenario::{Expect, KnownFailure, Scenario};
+use stormglass_plan::script;
 use stormglass_plan::workload::{Operations, Workload};
 use stormglass_sim::sim::{Round, Value};
 

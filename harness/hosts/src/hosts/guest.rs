@@ -7,7 +7,7 @@ use std::task::Poll;
 use std::{env, panic, process};
 
 use stormglass_core::history::Outcome;
-use stormglass_plan::internal::script::TASKS_LEFT;
+use stormglass_plan::script::TASKS_LEFT;
 use stormglass_sim::sim::Value;
 use tokio::runtime::Handle;
 use tokio::task::{LocalSet, yield_now};

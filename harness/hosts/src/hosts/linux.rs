@@ -6,5 +6,5 @@ mod channel;
 mod supervisor;
 
 pub(super) use channel::{ask, ask_now, tell};
-pub(super) use stormglass_programs::internal::{EventCheck, workload_of_test as workload_for};
+pub(super) use stormglass_programs::closures::{EventCheck, workload_of_test as workload_for};
 pub(super) use supervisor::supervise;

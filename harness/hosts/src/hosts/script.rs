@@ -9,7 +9,7 @@ use serde::Serialize;
 use serde::de::DeserializeOwned;
 use stormglass_core::system::Role;
 use stormglass_plan::fault::Fault;
-use stormglass_plan::internal::script::PATIENCE;
+use stormglass_plan::script::PATIENCE;
 use stormglass_plan::trigger::Trigger;
 use tokio::time::{sleep, timeout};
 

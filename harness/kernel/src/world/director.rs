@@ -14,8 +14,8 @@ use stormglass_core::random::CausalId;
 use stormglass_core::system::{HostEvent, System};
 use stormglass_core::time::Time;
 use stormglass_core::trace::DropReason;
-use stormglass_plan::internal::points::Point;
 use stormglass_plan::plan::Plan;
+use stormglass_plan::points::Point;
 use stormglass_plan::trigger::NodeEvent;
 
 use super::script::Steps;
@@ -68,7 +68,7 @@ impl<'w, S: System> Director<'w, S> {
         self.0.script_steps()
     }
 
-    /// Whether the script has passed a [mark](crate::internal::STEP_MARK), and its further effects are still to come.
+    /// Whether the script has passed a [mark](crate::STEP_MARK), and its further effects are still to come.
     pub fn is_at_mark(&mut self) -> bool {
         self.steps().state().is_at_mark
     }

@@ -8,9 +8,9 @@ use stormglass_core::random::{CausalId, Draws, Purpose};
 use stormglass_core::time::Time;
 use stormglass_core::trace::{Kind, Note};
 use stormglass_plan::fault::{BitRot, Fault, MisdirectedWrite, ReadError, Target};
-use stormglass_plan::internal::script::{SCRIPTED, block_of};
 use stormglass_plan::kind::Family;
 use stormglass_plan::plan::PlannedFault;
+use stormglass_plan::script::{SCRIPTED, block_of};
 use stormglass_plan::trigger::Stage;
 
 use crate::points::Waiter;

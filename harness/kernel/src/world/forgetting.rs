@@ -1,6 +1,6 @@
 //! The fault `forget`: which connections it takes, and what becomes of their packets.
 
-use stormglass_core::internal::network::Flow;
+use stormglass_core::network::Flow;
 use stormglass_core::random::CausalId;
 use stormglass_core::sorted::SortedMap;
 use stormglass_core::system::System;

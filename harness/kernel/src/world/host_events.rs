@@ -8,7 +8,7 @@
 
 use stormglass_core::commons::Commons;
 use stormglass_core::id::Address;
-use stormglass_core::internal::ConnectionsOf;
+use stormglass_core::network::ConnectionsOf;
 use stormglass_core::random::CausalId;
 use stormglass_core::system::{Client as _, HostEvent, Node as _, System};
 use stormglass_plan::kind::Kind;

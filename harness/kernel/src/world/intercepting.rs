@@ -1,12 +1,12 @@
 //! The requests and answers of programs: their points, and the fault `exchange`.
 
-use stormglass_core::internal::network::Forged;
+use stormglass_core::network::Forged;
 use stormglass_core::random::CausalId;
 use stormglass_core::system::System;
 use stormglass_core::time::Duration;
 use stormglass_core::trace::DropReason;
-use stormglass_plan::internal::requests;
-use stormglass_plan::internal::script::is_tried;
+use stormglass_plan::requests;
+use stormglass_plan::script::is_tried;
 use stormglass_plan::trigger::NodeEvent;
 
 use super::World;

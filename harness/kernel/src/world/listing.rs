@@ -6,9 +6,9 @@ use stormglass_core::id::Address;
 use stormglass_core::random::CausalId;
 use stormglass_core::system::{Node as _, System};
 use stormglass_core::time::Time;
-use stormglass_plan::internal::classes::{Class, ClassKind};
-use stormglass_plan::internal::points::Point;
-use stormglass_plan::internal::requests;
+use stormglass_plan::classes::{Class, ClassKind};
+use stormglass_plan::points::Point;
+use stormglass_plan::requests;
 use stormglass_plan::trigger::{NodeEvent, Stage};
 
 use super::World;

@@ -5,8 +5,8 @@ use stormglass_core::context::Effect;
 use stormglass_core::id::Address;
 use stormglass_core::random::CausalId;
 use stormglass_core::system::System;
-use stormglass_plan::internal::points::{Point, Reached};
 use stormglass_plan::kind::Kind;
+use stormglass_plan::points::{Point, Reached};
 use stormglass_plan::trigger::{NodeEvent, Stage, Trigger};
 
 use super::World;

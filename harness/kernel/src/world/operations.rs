@@ -8,8 +8,8 @@ use stormglass_core::random::{CausalId, Purpose};
 use stormglass_core::system::System;
 use stormglass_core::time::Time;
 use stormglass_core::trace::Kind;
-use stormglass_plan::internal::points::Point;
 use stormglass_plan::plan::Plan;
+use stormglass_plan::points::Point;
 use stormglass_plan::trigger::Stage;
 use stormglass_threads::panics;
 

@@ -4,8 +4,8 @@ use std::sync::Arc;
 
 use stormglass_core::system::System;
 use stormglass_core::time::Time;
-use stormglass_plan::internal::points::follows_steps;
 use stormglass_plan::plan::Plan;
+use stormglass_plan::points::follows_steps;
 use stormglass_plan::problem::Problem;
 
 use super::World;

@@ -4,7 +4,7 @@ use stormglass_core::system::{Awaited, Node as _, Role, System};
 use stormglass_core::time::Time;
 use stormglass_plan::engine::Recovery;
 use stormglass_plan::fault::Release;
-use stormglass_plan::internal::points::Point;
+use stormglass_plan::points::Point;
 use stormglass_plan::trigger::NodeEvent;
 
 use super::{Observation, World};

@@ -8,10 +8,10 @@ use stormglass_core::random::{CausalId, Purpose};
 use stormglass_core::system::Role;
 use stormglass_core::time::{Duration, Time};
 use stormglass_plan::fault::Fault;
-use stormglass_plan::internal::points::Point;
-use stormglass_plan::internal::script::{CHECK, REPEATED, SCRIPTED, block_of, check_fault, check_point};
 use stormglass_plan::kind::Kind;
 use stormglass_plan::plan::{Plan, PlannedFault};
+use stormglass_plan::points::Point;
+use stormglass_plan::script::{CHECK, REPEATED, SCRIPTED, block_of, check_fault, check_point};
 use stormglass_plan::trigger::{NodeEvent, Trigger};
 
 use super::control::Control;

@@ -1,13 +1,13 @@
-//! How a [script](crate::internal::script) changes the drawing of a plan. Without one, these functions do nothing.
+//! How a [script](crate::script) changes the drawing of a plan. Without one, these functions do nothing.
 
 use stormglass_core::cluster::Cluster;
 use stormglass_core::time::Duration;
 
-use crate::internal::script::PlannedScript;
 use crate::kind::Kind;
 use crate::nemesis::Storm;
 use crate::plan::Plan;
 use crate::scenario::{Phases, Scenario};
+use crate::script::PlannedScript;
 
 /// The storm fits into the time limit, and changes no operations.
 pub(super) fn prepare(scenario: &mut Scenario) {

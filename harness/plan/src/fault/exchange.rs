@@ -96,7 +96,7 @@ impl Definition for Exchange {
         if self.port == Some(0) {
             check.no_effect("port", "no packet has the port 0", "from 1 to 65535");
         }
-        if self.request.as_ref().is_some_and(|it| !crate::internal::requests::can_be_name(it)) {
+        if self.request.as_ref().is_some_and(|it| !crate::requests::can_be_name(it)) {
             check.no_effect(
                 "request",
                 "no request has such a name",

@@ -3,7 +3,7 @@
 //! A restart gives a service new connections, and so undoes the fault. The storm therefore ends with a calm time in which the services
 //! recover, and forgets their idle connections again after that. They then get the time that their timeouts need.
 
-use stormglass_core::internal::network::TIME_TO_NOTICE;
+use stormglass_core::network::TIME_TO_NOTICE;
 use stormglass_core::time::Duration;
 
 use super::{FAULTS_MAX, Storm, fault_id, has_bounds};

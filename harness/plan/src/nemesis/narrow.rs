@@ -7,10 +7,10 @@ use stormglass_core::time::Duration;
 use super::targets::adapt_targets;
 use super::{FaultSource, dense, fault_id};
 use crate::fault::{Delay, Fault, Strength, Target};
-use crate::internal::points::named_event;
 use crate::kind::{Family, Kind};
 use crate::latency::Latency;
 use crate::plan::{PlannedFault, Timeline};
+use crate::points::named_event;
 use crate::random::{self, log_uniform_span, weighted};
 use crate::trigger::NodeEvent;
 

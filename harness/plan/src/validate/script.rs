@@ -5,11 +5,11 @@ use stormglass_core::time::{Duration, Time};
 
 use super::triggers::of_trigger;
 use crate::fault::{Fault, Target};
-use crate::internal::script::host_of;
 use crate::kind::{Family, Kind};
 use crate::plan::{Plan, PlannedFault};
 use crate::problem::Problem;
 use crate::scenario::Scenario;
+use crate::script::host_of;
 use crate::trigger::{NodeEvent, Trigger};
 
 const SHORTEST_STORM: Duration = Duration::from_millis(10);

@@ -2,8 +2,8 @@
 
 use std::collections::BTreeMap;
 
-use stormglass_files::internal::variables::dotenv::Definitions;
-use stormglass_files::internal::variables::{self, Form, Reference};
+use stormglass_files::variables::dotenv::Definitions;
+use stormglass_files::variables::{self, Form, Reference};
 use toml::{Table, Value};
 
 use crate::keys::{self, Notes};

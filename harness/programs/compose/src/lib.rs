@@ -32,12 +32,17 @@ mod refusals;
 mod openapi;
 mod stack;
 mod scenario;
-pub mod internal;
+mod translation;
+
+pub use keys::keys_by_place;
+pub use scenario::Wanted;
+pub use selection::Files;
+pub use translation::translate_project;
 
 use std::collections::BTreeMap;
 use std::path::Path;
 
-use stormglass_files::internal::compose_files;
+use stormglass_files::compose_files;
 use stormglass_files::{Diagnostics, Source};
 
 /// What a Compose file becomes.
@@ -64,12 +69,12 @@ pub fn translate(
     environment: BTreeMap<String, String>,
     has_storm: bool,
 ) -> Result<Translation, Diagnostics> {
-    let files = internal::Files::Named(path.to_owned());
-    Ok(internal::translate(
+    let files = Files::Named(path.to_owned());
+    Ok(translate_project(
         &files,
         Path::new("."),
         environment,
-        internal::Wanted { has_storm, has_stack: has_storm, suite: None },
+        Wanted { has_storm, has_stack: has_storm, suite: None },
     )?
     .0)
 }

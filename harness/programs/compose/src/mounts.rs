@@ -3,8 +3,8 @@
 use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
 
-use stormglass_files::internal::variables::dotenv::NULL_DEVICE;
-use stormglass_files::internal::variables::{Form, Reference};
+use stormglass_files::variables::dotenv::NULL_DEVICE;
+use stormglass_files::variables::{Form, Reference};
 use toml::Table;
 
 use crate::forms::in_container;

@@ -3,7 +3,7 @@
 use std::path::{Component, Path, PathBuf};
 use std::rc::Rc;
 
-use stormglass_files::internal::variables::Sources;
+use stormglass_files::variables::Sources;
 use stormglass_files::{Diagnostics, Source};
 use stormglass_plan::problem::Problem;
 

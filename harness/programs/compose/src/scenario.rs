@@ -2,9 +2,9 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use stormglass_files::internal::variables;
-use stormglass_files::internal::variables::expansion::Variables;
 use stormglass_files::programs::Settings;
+use stormglass_files::variables;
+use stormglass_files::variables::expansion::Variables;
 use toml::Table;
 
 use crate::keys::{self, Notes};

@@ -2,7 +2,7 @@
 
 use std::path::{Path, PathBuf};
 
-use stormglass_files::internal::variables::expansion::Variables;
+use stormglass_files::variables::expansion::Variables;
 
 use crate::keys::Notes;
 use crate::node::{Result, cleaned, portable};

@@ -2,7 +2,7 @@
 
 use std::path::Path;
 
-use stormglass_files::internal::variables::{Form, words};
+use stormglass_files::variables::{Form, words};
 use toml::{Table, Value};
 
 use crate::environment::{self, value_of};

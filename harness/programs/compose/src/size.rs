@@ -2,7 +2,7 @@
 
 use std::cell::Cell;
 
-use stormglass_files::internal::variables::{Budget, MOST_BYTES};
+use stormglass_files::variables::{Budget, MOST_BYTES};
 
 use crate::node::{Node, Result, Value};
 

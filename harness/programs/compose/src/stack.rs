@@ -5,7 +5,7 @@ use std::path::PathBuf;
 
 use serde_json::Value as Json;
 use stormglass_files::Diagnostics;
-use stormglass_files::internal::variables::{Form, Reference, Sources};
+use stormglass_files::variables::{Form, Reference, Sources};
 use stormglass_plan::problem::Problem;
 use stormglass_plan::scenario::KnownFailure;
 use toml::{Table, Value as Toml};

@@ -2,7 +2,7 @@
 
 use std::path::Path;
 
-use stormglass_files::internal::variables::dotenv::{self, Definitions, Outer};
+use stormglass_files::variables::dotenv::{self, Definitions, Outer};
 use stormglass_files::{Diagnostics, Source};
 use stormglass_plan::problem::Problem;
 

@@ -4,9 +4,9 @@ use std::borrow::Cow;
 use std::path::{Path, PathBuf};
 use std::rc::Rc;
 
-use stormglass_files::internal::variables::dotenv::Definitions;
-use stormglass_files::internal::variables::expansion::{Expansion, Variables};
-use stormglass_files::internal::variables::{Form, Reference, Sources};
+use stormglass_files::variables::dotenv::Definitions;
+use stormglass_files::variables::expansion::{Expansion, Variables};
+use stormglass_files::variables::{Form, Reference, Sources};
 
 use crate::keys::Notes;
 use crate::node::{Interpolated, Node, Result, Value, portable};

@@ -42,27 +42,31 @@ mod clock;
 mod requirements;
 
 #[doc(hidden)]
+pub use calls::reference_page;
+#[doc(hidden)]
 pub use debugger::{Debuggee, Halt};
+#[doc(hidden)]
+pub use fs::{FileDetails, ImageDetails, SpecialFile, is_extended_attribute};
 pub use fs::{Listings, SharedFiles, Snapshot, is_visible, paths_on, save_files};
 pub use interface::{Command, Config, Exit, Failure, Host, Job, Limits, Notice, Requirement, Step, Stream};
 pub use interface::{HostConfig, ImageFiles, Obstacle, User, Volume};
 pub use machine::Machine;
+#[doc(hidden)]
+pub use machine::containers;
+#[doc(hidden)]
+pub use machine::disturbing::{awaits_syncs, connections_with, start_jitter};
+#[doc(hidden)]
+pub use machine::networking::*;
+#[doc(hidden)]
+pub use machine::scripting::{answer, finish_syncs, take_file};
+#[doc(hidden)]
+pub use requests::Unanswered;
 pub use requirements::requirements;
+#[doc(hidden)]
+pub use scheduler::endless_turns::EndlessTurns;
+#[doc(hidden)]
+pub use stormglass_tracer::arch::{CHANNEL, asker};
 #[doc(hidden)]
 pub use stormglass_tracer::arch::{
     GDB_DESCRIPTION, GDB_INSTRUCTION_POINTER, messenger, real_processor, sdk_library,
 };
-
-/// What only the crates and tests of Stormglass use. It can change in any release.
-#[doc(hidden)]
-pub mod internal {
-    pub use crate::calls::reference_page;
-    pub use crate::fs::{FileDetails, ImageDetails, SpecialFile, is_extended_attribute};
-    pub use crate::machine::containers;
-    pub use crate::machine::disturbing::{awaits_syncs, connections_with, start_jitter};
-    pub use crate::machine::networking::*;
-    pub use crate::machine::scripting::{answer, finish_syncs, take_file};
-    pub use crate::requests::Unanswered;
-    pub use crate::scheduler::endless_turns::EndlessTurns;
-    pub use stormglass_tracer::arch::{CHANNEL, asker};
-}

@@ -87,7 +87,11 @@ mod requirement;
 pub use ending::{Ending, Surroundings};
 pub use requirement::Requirement;
 #[doc(hidden)]
-pub use system::internal;
+#[cfg(feature = "images")]
+pub use system::cache;
+#[cfg(all(target_os = "linux", target_arch = "x86_64"))]
+#[doc(hidden)]
+pub use system::closures;
 #[cfg(feature = "images")]
 #[doc(hidden)]
 pub use system::unpack_image;

@@ -15,23 +15,23 @@ mod factory;
 #[cfg(feature = "inspection")]
 mod inspection;
 
-/// What only the crates of Stormglass use. It can change in any release.
-pub mod internal {
-    pub use stormglass_files::internal::packages_in;
-    pub use stormglass_linux::internal::CHANNEL;
+/// The cache of packages and images.
+#[cfg(feature = "images")]
+pub mod cache {
+    pub use super::software::cache::{stop_when, writable_folder};
+    pub use super::software::images::fetching::{image_engine, unpack_local_image};
+    pub use super::software::packages::unpacking::notes_on_installed;
+    pub use super::software::tidying::{clean, list, remove};
+}
+
+/// What runs the closures of a test as programs.
+pub mod closures {
+    pub use stormglass_files::program_tables::packages_in;
+    pub use stormglass_linux::CHANNEL;
 
     pub use super::factory::subject::subject_of_test;
     pub use super::settings::test::{Assertion, EventCheck, HistoryCheck, TEST_PROGRAM, TestCode};
     pub use super::workloads::draw::of_test::workload_of_test;
-
-    /// The cache of packages and images.
-    #[cfg(feature = "images")]
-    pub mod cache {
-        pub use crate::system::software::cache::{stop_when, writable_folder};
-        pub use crate::system::software::images::fetching::{image_engine, unpack_local_image};
-        pub use crate::system::software::packages::unpacking::notes_on_installed;
-        pub use crate::system::software::tidying::{clean, list, remove};
-    }
 }
 
 pub use factory::subject::{requirements, save_files, subject};

@@ -60,48 +60,45 @@ pub fn unpack_image(
     Err(io::Error::other(problem().message))
 }
 
-/// What only the crates of Stormglass use. It can change in any release.
-pub mod internal {
-    /// This platform has no cache, so all that would use it fails.
-    #[allow(missing_docs, clippy::missing_errors_doc, reason = "it is hidden")]
-    pub mod cache {
-        use std::io::{self, Write};
-        use std::sync::Arc;
-        use std::sync::atomic::AtomicUsize;
+/// This platform has no cache, so all that would use it fails.
+#[allow(missing_docs, clippy::missing_errors_doc, reason = "it is hidden")]
+pub mod cache {
+    use std::io::{self, Write};
+    use std::sync::Arc;
+    use std::sync::atomic::AtomicUsize;
 
-        use stormglass_files::programs::Build;
+    use stormglass_files::programs::Build;
 
-        pub const fn stop_when(_: &Arc<AtomicUsize>) {}
+    pub const fn stop_when(_: &Arc<AtomicUsize>) {}
 
-        pub fn writable_folder() -> io::Result<std::path::PathBuf> {
-            Err(io::Error::other(super::super::problem().message))
-        }
+    pub fn writable_folder() -> io::Result<std::path::PathBuf> {
+        Err(io::Error::other(super::problem().message))
+    }
 
-        #[must_use]
-        pub const fn image_engine() -> Option<&'static str> {
-            None
-        }
+    #[must_use]
+    pub const fn image_engine() -> Option<&'static str> {
+        None
+    }
 
-        pub fn list(out: &mut dyn Write) -> io::Result<()> {
-            crate::unpack(&[], out)
-        }
+    pub fn list(out: &mut dyn Write) -> io::Result<()> {
+        crate::unpack(&[], out)
+    }
 
-        pub fn clean(_: bool, out: &mut dyn Write) -> io::Result<()> {
-            list(out)
-        }
+    pub fn clean(_: bool, out: &mut dyn Write) -> io::Result<()> {
+        list(out)
+    }
 
-        pub fn remove(_: &[String], out: &mut dyn Write) -> io::Result<()> {
-            list(out)
-        }
+    pub fn remove(_: &[String], out: &mut dyn Write) -> io::Result<()> {
+        list(out)
+    }
 
-        pub fn unpack_local_image(_: &str, _: Option<&Build>, out: &mut dyn Write) -> io::Result<()> {
-            list(out)
-        }
+    pub fn unpack_local_image(_: &str, _: Option<&Build>, out: &mut dyn Write) -> io::Result<()> {
+        list(out)
+    }
 
-        #[must_use]
-        pub const fn notes_on_installed(_: &[String]) -> Vec<String> {
-            Vec::new()
-        }
+    #[must_use]
+    pub const fn notes_on_installed(_: &[String]) -> Vec<String> {
+        Vec::new()
     }
 }
 

@@ -1,7 +1,7 @@
 //! The resilience report as one HTML file, which needs neither scripts nor a network. With several stacks, it begins with their comparison.
 
 use askama::Template;
-use stormglass_explore::internal::resilience::{Experiment, ServiceFault};
+use stormglass_explore::resilience::{Experiment, ServiceFault};
 
 use super::map::Map;
 use super::text::compared;

@@ -2,7 +2,7 @@
 
 use serde_json::{Value, json};
 use stormglass_core::time::Duration;
-use stormglass_explore::internal::resilience::{Experiment, ExperimentKind, Measured};
+use stormglass_explore::resilience::{Experiment, ExperimentKind, Measured};
 
 use super::{Row, Surveyed};
 

@@ -1,6 +1,6 @@
 //! Lays out the map of a stack: callers are to the left of those that they call.
 
-use stormglass_explore::internal::resilience::{Edge, USERS};
+use stormglass_explore::resilience::{Edge, USERS};
 
 use super::Surveyed;
 

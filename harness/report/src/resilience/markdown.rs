@@ -1,6 +1,6 @@
 //! The resilience report for a pull request. Text from users or programs is escaped, or stands inside code.
 
-use stormglass_explore::internal::resilience::{ServiceFault, USERS};
+use stormglass_explore::resilience::{ServiceFault, USERS};
 
 use super::{Cell, Surveyed, TEST_HEADINGS, story};
 

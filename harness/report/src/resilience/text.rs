@@ -1,6 +1,6 @@
 //! The resilience report for the terminal.
 
-use stormglass_explore::internal::resilience::{Edge, ServiceFault};
+use stormglass_explore::resilience::{Edge, ServiceFault};
 use stormglass_story::table::aligned;
 
 use super::{Cell, Row, Surveyed, TEST_HEADINGS};

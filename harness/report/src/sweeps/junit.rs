@@ -3,7 +3,7 @@
 
 use quick_junit::{NonSuccessKind, Report, TestCase, TestCaseStatus, TestSuite};
 
-use stormglass_explore::internal::resilience::Experiment;
+use stormglass_explore::resilience::Experiment;
 
 use super::{ALERTS_UNCHECKED, ScenarioResult};
 use crate::resilience::Surveyed;

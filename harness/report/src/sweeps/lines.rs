@@ -5,9 +5,10 @@ use std::collections::BTreeMap;
 use serde::Serialize;
 use serde_json::{Value, json};
 use stormglass_plan::effect::Effects;
-use stormglass_plan::internal::script;
 use stormglass_plan::kind::Kind;
-use stormglass_story::internal::{BeyondGroup, Claims};
+use stormglass_plan::script;
+use stormglass_story::claims::Claims;
+use stormglass_story::totals::BeyondGroup;
 
 use super::{ReportedFailure, ScenarioResult};
 use crate::coverage::Checked;
@@ -126,7 +127,7 @@ struct Line<'r> {
     resilience: Option<Value>,
     /// How much of the systematic search has run.
     #[serde(skip_serializing_if = "Option::is_none")]
-    search: Option<stormglass_explore::internal::SearchCounts>,
+    search: Option<stormglass_explore::report::SearchCounts>,
     /// How much of each real program the runs have reached.
     #[serde(skip_serializing_if = "Option::is_none")]
     code: Option<Value>,

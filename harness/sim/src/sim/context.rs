@@ -10,8 +10,7 @@ use std::rc::Rc;
 use std::sync::Arc;
 use std::task::{Poll, Waker};
 
-use stormglass_async::internal::{Wakers, is_main};
-use stormglass_async::{AsyncContext, race};
+use stormglass_async::{AsyncContext, Wakers, race};
 use stormglass_core::id::{Address, NodeId};
 use stormglass_core::random::Draws;
 use stormglass_core::sorted::SortedMap;
@@ -217,7 +216,7 @@ impl<M: Message, O: Value, R: Value> Context<M, O, R> {
         waker: &Waker,
         list: impl FnOnce(&mut Inbox<M>) -> &mut Wakers,
     ) -> Poll<T> {
-        if value.is_none() && !is_main(&self.inner, waker) {
+        if value.is_none() && !self.inner.is_main(waker) {
             let inbox = &mut *self.inbox.borrow_mut();
             inbox.has_tasks = true;
             list(inbox).add(waker);

@@ -9,7 +9,7 @@ use serde::{Serialize, Serializer};
 use stormglass_core::coverage::Coverage;
 use stormglass_core::prelude::*;
 use stormglass_core::verdict::ViolationDetails;
-use stormglass_explore::internal::catch_located;
+use stormglass_explore::catch_located;
 
 use super::standstill::Standstill;
 

@@ -9,7 +9,7 @@ use std::sync::Arc;
 use serde::Serialize;
 use serde::de::DeserializeOwned;
 use stormglass_async::AsyncProcess;
-use stormglass_core::internal::{Assertions, CheckFacts};
+use stormglass_core::check_facts::{Assertions, CheckFacts};
 use stormglass_core::prelude::*;
 use stormglass_core::real::Real;
 

@@ -2,7 +2,7 @@
 
 use stormglass_core::evidence::Topic;
 use stormglass_core::figure::Unit;
-use stormglass_explore::internal::FAILOVER;
+use stormglass_explore::evidence::FAILOVER;
 use stormglass_plan::effect::Effect;
 use stormglass_plan::kind::{Family, Kind};
 use stormglass_plan::outages::Outages;

@@ -4,7 +4,7 @@ use stormglass_availability::Measures;
 use stormglass_core::evidence::Topic;
 use stormglass_core::figure::Unit;
 use stormglass_core::time::Duration;
-use stormglass_explore::internal::each_bound;
+use stormglass_explore::evidence::each_bound;
 use stormglass_explore::report::{OUTAGE_OF_ONE_KIND, WITHIN_BOUNDS};
 use stormglass_plan::scenario::Scenario;
 

@@ -12,7 +12,7 @@ use stormglass_plan::plan::Plan;
 
 use super::silence::{CHANCE, FEW, Silences};
 use crate::history::Outline;
-use crate::internal::incidents::steps;
+use crate::incidents::steps;
 use crate::judge::RECOVERS;
 use crate::{AnySystem, ConfiguredSystem, FinishedRun, served_at};
 

@@ -4,16 +4,15 @@ use std::collections::BTreeSet;
 use std::ops::Range;
 use std::sync::Arc;
 
-use crate::internal::vocabulary::Vocabulary;
 use crate::migrations::Migrations;
+use crate::vocabulary::Vocabulary;
 use stormglass_core::facts::Facts;
 use stormglass_core::history::OperationId;
 use stormglass_core::op::kv::{KvOp, KvRet};
 use stormglass_core::prelude::*;
 use stormglass_core::time::Time;
 use stormglass_plan::change::Change;
-use stormglass_plan::configure::Configuration;
-use stormglass_plan::configure::SettingsSchema;
+use stormglass_plan::configure::{Configuration, SettingsSchema};
 
 use stormglass_plan::operation::Op;
 use stormglass_plan::plan::Plan;

@@ -30,8 +30,8 @@ use stormglass_core::sorted::SortedMap;
 use stormglass_kit::monitors::{violated, violation};
 use stormglass_kit::{Embeds, Group, GroupView, Part, PartMonitor};
 
+use super::Dropped;
 use super::attempts::Attempt;
-use super::internal::Dropped;
 use super::{Balancer, Balancing, Event, FleetNode, Reporter, Settings};
 
 /// The part of a node that belongs to a fleet: a balancer, a server, or both. Monitors read it.

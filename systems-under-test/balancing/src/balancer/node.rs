@@ -86,7 +86,7 @@ impl Member for FleetNode {
         Some(self.server()?.queue.queued())
     }
 
-    fn last_dropped(&self) -> Option<super::internal::Dropped> {
+    fn last_dropped(&self) -> Option<super::Dropped> {
         self.server()?.queue.last_dropped
     }
 

@@ -9,7 +9,7 @@ use stormglass_core::sorted::SortedMap;
 use stormglass_core::time::{Duration, Time};
 
 use super::bugs::BalancingBug;
-use super::internal::Dropped;
+
 use super::settings::Deadlines;
 use super::system::Balancing;
 
@@ -144,5 +144,20 @@ impl<T> Queue<T> {
                 break;
             }
         }
+    }
+}
+
+/// A job that a queue has dropped.
+#[derive(Clone, Copy, Debug)]
+pub struct Dropped {
+    pub(super) waited: Duration,
+    pub(super) patience: Duration,
+}
+
+impl<T> Queue<T> {
+    /// The job that it has dropped last.
+    #[must_use]
+    pub const fn last_dropped(&self) -> Option<Dropped> {
+        self.last_dropped
     }
 }

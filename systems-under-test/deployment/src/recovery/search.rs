@@ -7,7 +7,7 @@ use stormglass_backup::archive::RestoreError;
 use stormglass_backup::{self as backup, Restored, Restorer, Target};
 use stormglass_core::id::{Address, NodeId};
 use stormglass_core::time::{Duration, Time};
-use stormglass_cross_region::internal::last_record;
+
 use stormglass_cross_region::{Image, RecordId};
 
 use crate::backups::{decode, setup};
@@ -100,6 +100,6 @@ pub(super) const DAMAGED: &str = "the backup is damaged";
 fn recency(image: &Image, is_own: bool, layout: &Layout) -> (RecordId, Duration) {
     let settings = layout.settings();
     let probed = image.values().find(|&(key, _)| key == PROBED_KEY).map(|(_, value)| time_of_probe(value));
-    let record = if settings.is_active_active() { RecordId::default() } else { last_record(image) };
+    let record = if settings.is_active_active() { RecordId::default() } else { image.last_record() };
     (record, probed.unwrap_or_default() + settings.probe_interval * u64::from(is_own))
 }

@@ -61,7 +61,7 @@ impl Frontend {
         let next = self.balancer.on_timer(timer, cx);
         // An attempt has all the time of its request, so its own timeout would come too late for a retry.
         if timer == balancer::Timer::ProbeTimeout {
-            balancer::internal::abandon_dead_servers(&mut self.balancer, cx);
+            self.balancer.abandon_dead_servers(cx);
         }
         self.follow(next.as_ref(), cx);
     }

@@ -4,10 +4,10 @@ use std::io::Write;
 use std::path::PathBuf;
 
 use clap::Args;
-use stormglass_console::internal::diagnosed;
+use stormglass_console::single_run::diagnosed;
 use stormglass_core::random::Seed;
 use stormglass_core::verdict::Violation;
-use stormglass_files::internal::variables::concealed;
+use stormglass_files::variables::concealed;
 use stormglass_fleet::{Folder, Status, SweepRequest};
 use stormglass_plan::scenario::Scenario;
 

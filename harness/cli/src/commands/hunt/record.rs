@@ -9,11 +9,11 @@ use serde::{Deserialize, Serialize};
 use stormglass_console::invocation::failures_folder;
 use stormglass_core::random::{Seed, mix};
 use stormglass_explore::Case;
-use stormglass_explore::internal::RealFiles;
-use stormglass_files::internal::variables;
+use stormglass_explore::real_files::RealFiles;
 use stormglass_files::programs::SYSTEM;
-use stormglass_plan::internal::secrets;
+use stormglass_files::variables;
 use stormglass_plan::scenario::Scenario;
+use stormglass_plan::secrets;
 use stormglass_report::{Summary, Tally};
 
 use super::causes::{Cause, Find};

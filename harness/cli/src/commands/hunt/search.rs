@@ -7,7 +7,7 @@ use std::thread::{self, JoinHandle};
 use std::time::{Duration, Instant};
 
 use stormglass_core::verdict::Verdict;
-use stormglass_explore::internal::{RealFiles, run_diagnosing};
+use stormglass_explore::real_files::RealFiles;
 use stormglass_explore::{Case, Sweep};
 use stormglass_plan::problem::Problem;
 use stormglass_plan::scenario::Expect;
@@ -66,7 +66,7 @@ impl Search {
         let (own, sweep) = (Arc::clone(&shared), Sweep { seeds: record.next_seed..u64::MAX, jobs });
         let sweep = thread::spawn(move || {
             let results = || own.results.lock().unwrap_or_else(PoisonError::into_inner);
-            let ended = run_diagnosing(&sweep, &*case, &expect, &mut |report| {
+            let ended = sweep.run_diagnosing(&*case, &expect, &mut |report| {
                 if matches!(report.verdict, Verdict::Unknown(_))
                     && let Some(change) = real_files.and_then(RealFiles::noticed_change)
                 {

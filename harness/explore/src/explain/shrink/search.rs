@@ -6,7 +6,7 @@
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 
-use stormglass_core::internal::CheckFacts;
+use stormglass_core::check_facts::CheckFacts;
 use stormglass_core::time::Time;
 use stormglass_plan::change::Change;
 use stormglass_plan::plan::Plan;

@@ -9,7 +9,7 @@ use stormglass_core::time::{Duration, Time};
 use stormglass_core::trace::{Kind, Note, Record, parents};
 use stormglass_core::verdict::Violation;
 use stormglass_plan::engine::InjectedFault;
-use stormglass_plan::internal::script;
+use stormglass_plan::script;
 
 use super::involved::{AFTERMATH, FAULTS, operations, outage, relevant_faults, suspects, unnamed_server};
 use super::item::{Importance, Item, Subject};

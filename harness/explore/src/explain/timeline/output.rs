@@ -9,8 +9,8 @@ use stormglass_core::sorted::SortedMap;
 use stormglass_core::time::{Duration, Time};
 use stormglass_core::trace::Record;
 use stormglass_core::verdict::Violation;
-use stormglass_plan::internal::secrets;
-use stormglass_subject::internal::log_lines;
+use stormglass_plan::secrets;
+use stormglass_subject::log_lines;
 
 use super::item::{Item, Subject};
 use super::{TracedRun, UNEQUALLED, kind_of, triggers};

@@ -1,15 +1,13 @@
 //! The evidence about each bound of `[availability]`.
 
-use stormglass_availability::internal::cut_off_waits;
 use stormglass_availability::{Bounds, MeasurementSettings, Measures};
 use stormglass_core::counts::Counts;
 use stormglass_core::evidence::{Finding, Topic, Witness};
 use stormglass_core::time::Time;
 use stormglass_core::verdict::Verdict;
-use stormglass_subject::internal::CUT_OFF;
-use stormglass_subject::internal::incidents::Incident;
+use stormglass_subject::incidents::Incident;
 use stormglass_subject::judge::AVAILABILITY;
-use stormglass_subject::served_at;
+use stormglass_subject::{CUT_OFF, served_at};
 
 use crate::judging::JudgedRun;
 use crate::prepare::Trial;
@@ -127,7 +125,7 @@ fn count<'c, 'w>(
         let met = incidents.iter().filter(has_met).count().max(measures.interruptions().len().min(1));
         claim
             .judged_or(met, "faults", "runs in which no fault met a request")
-            .exempt(cut_off_waits(measures).len(), CUT_OFF)
+            .exempt(measures.cut_off_waits().len(), CUT_OFF)
     } else if bound.detection.is_some() {
         let losses = measured.failovers.iter().filter(|it| it.cause.is_some());
         claim.judged_or(losses.count(), "losses of a leader", "runs in which no leader was lost")

@@ -1,8 +1,8 @@
 //! Which faults fit which class of points, and which of them come first. Nothing here knows a particular system.
 
+use stormglass_plan::classes::{Class, ClassKind};
 use stormglass_plan::fault::ExchangeAction::{self, *};
-use stormglass_plan::internal::classes::{Class, ClassKind};
-use stormglass_plan::internal::requests::is_http;
+use stormglass_plan::requests::is_http;
 use stormglass_plan::trigger::NodeEvent;
 
 use Harm::*;

@@ -4,13 +4,13 @@ use stormglass_core::disk::CrashLoss;
 use stormglass_core::numbered::sort_by_key;
 use stormglass_core::random::Ratio;
 use stormglass_core::time::{Duration, Skew, Time};
+use stormglass_plan::classes::{Class, ClassKind, Sighting};
 use stormglass_plan::fault::*;
-use stormglass_plan::internal::classes::{Class, ClassKind, Sighting};
-use stormglass_plan::internal::points::named_event;
-use stormglass_plan::internal::script::{SEARCHED, TRIED};
 use stormglass_plan::kind::Kind;
 use stormglass_plan::latency::Latency;
 use stormglass_plan::plan::{Plan, PlannedFault, PlannedOperation, Timeline};
+use stormglass_plan::points::named_event;
+use stormglass_plan::script::{SEARCHED, TRIED};
 use stormglass_plan::trigger::{NodeEvent, Stage, Trigger};
 
 use super::recipes::{Harm, Lasts, Recipe, Step, When, Whom};

@@ -251,7 +251,7 @@ impl Simulation for RemoteSimulation {
         self.ask(|it| it.preemptions())
     }
 
-    fn reached(&self) -> Vec<stormglass_plan::internal::points::Reached> {
+    fn reached(&self) -> Vec<stormglass_plan::points::Reached> {
         self.ask(|it| it.reached())
     }
 
@@ -263,7 +263,7 @@ impl Simulation for RemoteSimulation {
         self.ask(move |it| it.list_points(from));
     }
 
-    fn listed_points(&self) -> Vec<stormglass_plan::internal::classes::Class> {
+    fn listed_points(&self) -> Vec<stormglass_plan::classes::Class> {
         self.ask(|it| it.listed_points())
     }
 

@@ -5,7 +5,7 @@ use std::net::Shutdown;
 use std::os::linux::net::SocketAddrExt;
 use std::os::unix::net::{SocketAddr, UnixStream};
 
-use stormglass_programs::internal::CHANNEL;
+use stormglass_programs::closures::CHANNEL;
 use tokio::io::AsyncReadExt;
 
 /// Sends words that need no answer.

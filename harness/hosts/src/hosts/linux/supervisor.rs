@@ -7,7 +7,7 @@ use stormglass_console::test_sweep::warn_about;
 use stormglass_plan::scenario::Scenario;
 use stormglass_plan::workload::Workload;
 use stormglass_programs::Requirement;
-use stormglass_programs::internal::{TEST_PROGRAM, TestCode, packages_in, subject_of_test};
+use stormglass_programs::closures::{TEST_PROGRAM, TestCode, packages_in, subject_of_test};
 use stormglass_sim::{Registry, testing};
 use toml::{Table, Value};
 

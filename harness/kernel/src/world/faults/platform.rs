@@ -1,6 +1,6 @@
 //! Faults of the platform around containers. They become orders, which the nodes carry out in their own time.
 
-use stormglass_core::internal::platform::{Action, Order, Outcome};
+use stormglass_core::platform::{Action, Order, Outcome};
 use stormglass_core::random::CausalId;
 use stormglass_core::time::Time;
 use stormglass_plan::fault::Fault;

@@ -1,7 +1,7 @@
 //! Faults of nodes: crashes, restarts, pauses and slowness.
 
 use stormglass_core::disk::CrashLoss;
-use stormglass_core::internal::network::LookupFault;
+use stormglass_core::network::LookupFault;
 use stormglass_core::random::{CausalId, Draws, Purpose, Ratio};
 use stormglass_core::system::HostEvent;
 use stormglass_core::time::Duration;

@@ -6,7 +6,7 @@ use std::path::{Path, PathBuf};
 use std::rc::Rc;
 
 use stormglass_files::Source;
-use stormglass_files::internal::variables::{MOST_BYTES, dotenv};
+use stormglass_files::variables::{MOST_BYTES, dotenv};
 
 use super::failure::{Attempt, Failure};
 use crate::node::{File, Node, Result, Value, cleaned, portable};

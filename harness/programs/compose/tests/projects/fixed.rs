@@ -1,6 +1,6 @@
 //! Small projects with their right values. Those in [`cases`] are also compared with Compose.
 
-use stormglass_compose::internal::Files;
+use stormglass_compose::Files;
 use toml::Value;
 
 use crate::folder::{Case, Reading};

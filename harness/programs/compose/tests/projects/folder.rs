@@ -6,7 +6,7 @@ use std::fs;
 use std::path::{Path, PathBuf};
 use std::process::Command;
 
-use stormglass_compose::internal::{Files, Wanted, translate};
+use stormglass_compose::{Files, Wanted, translate_project};
 use tempfile::TempDir;
 use toml::Table;
 
@@ -88,9 +88,13 @@ impl Folder {
         environment: BTreeMap<String, String>,
     ) -> Result<Reading, String> {
         let plain = |text: String| text.replace(self.path.to_str().unwrap(), "@");
-        let (found, _) =
-            translate(files, start, environment, Wanted { has_storm: true, has_stack: true, suite: None })
-                .map_err(|error| plain(error.to_string()))?;
+        let (found, _) = translate_project(
+            files,
+            start,
+            environment,
+            Wanted { has_storm: true, has_stack: true, suite: None },
+        )
+        .map_err(|error| plain(error.to_string()))?;
         let mut scenario: Table = plain(found.source.text).parse().unwrap();
         let groups = scenario.remove("program").unwrap().try_into().unwrap();
         Ok(Reading { groups, notes: plain(found.notes.join("\n")) })

@@ -1,7 +1,7 @@
 //! Generated projects mean the same in every layout, and what they mean to Compose.
 
 use serde_json::{Value, json};
-use stormglass_files::internal::variables::Form;
+use stormglass_files::variables::Form;
 use toml::Table;
 
 use crate::dice::{Dice, seeds};

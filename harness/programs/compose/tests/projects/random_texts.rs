@@ -5,9 +5,9 @@
 use std::borrow::Cow;
 use std::collections::BTreeSet;
 
-use stormglass_files::internal::variables::dotenv::{Definitions, decoded};
-use stormglass_files::internal::variables::expansion::Expansion;
-use stormglass_files::internal::variables::{Budget, words};
+use stormglass_files::variables::dotenv::{Definitions, decoded};
+use stormglass_files::variables::expansion::Expansion;
+use stormglass_files::variables::{Budget, words};
 
 use crate::dice::{Dice, seeds};
 

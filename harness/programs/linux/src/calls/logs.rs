@@ -6,7 +6,7 @@
 //!
 //! The checks depend on these lines. So a log or a file for assertions can be created and written whatever faults its disk has.
 
-use stormglass_core::internal::replace_disk_faults;
+use stormglass_core::disk::replace_disk_faults;
 
 use super::call::Call;
 use crate::fs::{FileSystem, Ino, Place};

@@ -5,7 +5,7 @@
 
 use std::sync::{LazyLock, Mutex, PoisonError};
 
-use stormglass_core::internal::control_groups::{MEMORY, limit_files};
+use stormglass_core::control_groups::{MEMORY, limit_files};
 use stormglass_tracer::Copier;
 
 use super::Machine;

@@ -2,7 +2,7 @@
 
 use std::net::{Ipv4Addr, SocketAddr};
 
-use stormglass_core::internal::network::{Flow, LookupFault};
+use stormglass_core::network::{Flow, LookupFault};
 use stormglass_core::time::{Duration, Time};
 
 use super::Machine;

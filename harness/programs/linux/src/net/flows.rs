@@ -2,7 +2,7 @@
 
 use std::net::{IpAddr, Ipv4Addr};
 
-use stormglass_core::internal::network::Flow;
+use stormglass_core::network::Flow;
 use stormglass_core::time::{Duration, Time};
 
 use super::connection::{Connection, Phase};

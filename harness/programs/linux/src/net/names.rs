@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 use std::net::{IpAddr, Ipv4Addr, SocketAddr};
 use std::sync::Arc;
 
-use stormglass_core::internal::network::LookupFault;
+use stormglass_core::network::LookupFault;
 use stormglass_core::random::Draws;
 
 use super::packet::Body;

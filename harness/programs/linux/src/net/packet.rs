@@ -4,7 +4,7 @@ use std::fmt;
 use std::net::IpAddr;
 
 use serde::{Deserialize, Serialize};
-use stormglass_core::internal::network::{self, Forged};
+use stormglass_core::network::{self, Forged};
 
 /// How many bytes of a packet its text shows, and how many of a line of HTTP or Redis.
 const SHOWN: usize = 48;

@@ -5,7 +5,7 @@ use std::{env, fs};
 #[test]
 fn the_reference_of_system_calls_is_up_to_date() {
     let file = concat!(env!("CARGO_MANIFEST_DIR"), "/../../../docs/reference/system-calls.md");
-    let page = stormglass_linux::internal::reference_page();
+    let page = stormglass_linux::reference_page();
     if env::var_os("STORMGLASS_WRITE_REFERENCE").is_some() {
         fs::write(file, &page).unwrap();
     }

@@ -21,7 +21,7 @@ use stormglass_core::context::Context;
 use stormglass_core::id::{Address, NodeId};
 use stormglass_core::system::{Client, HostEvent};
 use stormglass_core::time::{Duration, Time};
-use stormglass_kernel::internal::Director;
+use stormglass_kernel::Director;
 
 use crate::system::host::context::{Cx, HostSystem};
 use crate::system::host::event::{Event, Message, Timer};

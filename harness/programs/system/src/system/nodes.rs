@@ -33,8 +33,7 @@ use stormglass_core::disk::{DiskError, SyncId};
 use stormglass_core::id::Address;
 use stormglass_core::system::{Awaited, HostEvent, Node, Role};
 use stormglass_core::time::Time;
-use stormglass_linux::internal::connections_with;
-use stormglass_linux::{Command, Machine};
+use stormglass_linux::{Command, Machine, connections_with};
 
 use crate::system::host::cluster_state::{ClusterState, wake_all};
 use crate::system::host::context::{Cx, HostSystem};
@@ -143,9 +142,7 @@ impl ProgramNode {
 
     pub(crate) fn collects_zombies(&self) -> bool {
         let has_check = self.launch().health.is_some();
-        self.host
-            .machine()
-            .is_some_and(|it| stormglass_linux::internal::containers::collects_zombies(it, has_check))
+        self.host.machine().is_some_and(|it| stormglass_linux::containers::collects_zombies(it, has_check))
     }
 
     /// Whether its program still has time to react to its stop signal.

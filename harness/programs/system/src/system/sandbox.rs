@@ -3,8 +3,7 @@
 use stormglass_core::disk::Disk;
 use stormglass_core::random::{CausalId, Draws, Purpose, Seed};
 use stormglass_core::time::{Duration, Time};
-use stormglass_linux::internal::finish_syncs;
-use stormglass_linux::{Command, Config, Exit, Failure, Host, Job, Machine, Notice};
+use stormglass_linux::{Command, Config, Exit, Failure, Host, Job, Machine, Notice, finish_syncs};
 
 pub(crate) struct Sandbox {
     machine: Machine,

@@ -17,9 +17,9 @@ mod tries;
 use std::sync::{Arc, Mutex, OnceLock, PoisonError};
 
 use stormglass_core::time::Time;
-use stormglass_explore::Report;
-use stormglass_explore::internal::resilience::{Experiment, Resilience};
-use stormglass_explore::internal::{Conducted, Lab, Look, Survey};
+use stormglass_explore::resilience::{Experiment, Resilience};
+use stormglass_explore::survey::{Conducted, Lab, Survey};
+use stormglass_explore::{Look, Report};
 use stormglass_subject::Simulation;
 
 use crate::system::clients::users::check;

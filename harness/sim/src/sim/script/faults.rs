@@ -8,7 +8,7 @@ use std::rc::Rc;
 use stormglass_core::id::Address;
 use stormglass_core::random::CausalId;
 use stormglass_core::sorted::SortedSet;
-use stormglass_kernel::internal::Held;
+use stormglass_kernel::Held;
 
 use super::Script;
 use crate::sim::envelope::Envelope;

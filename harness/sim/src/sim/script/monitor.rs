@@ -4,12 +4,10 @@ use std::fmt;
 use std::panic::Location;
 
 use stormglass_core::counts::Counts;
-use stormglass_core::coverage::Coverage;
-use stormglass_core::internal::WARNED;
+use stormglass_core::coverage::{Coverage, WARNED};
 use stormglass_core::prelude::*;
-use stormglass_core::verdict::ViolationDetails;
-use stormglass_core::verdict::describe_location;
-use stormglass_plan::internal::script::{ABOUT, CHECK, TASKS_LEFT};
+use stormglass_core::verdict::{ViolationDetails, describe_location};
+use stormglass_plan::script::{ABOUT, CHECK, TASKS_LEFT};
 
 use crate::sim::events::Event;
 

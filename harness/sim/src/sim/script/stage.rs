@@ -10,12 +10,11 @@ use std::future::poll_fn;
 use std::rc::{Rc, Weak};
 use std::task::{Poll, Waker};
 
-use stormglass_async::internal::{attachment, context_of};
 use stormglass_async::{AsyncContext, AsyncProcess};
 use stormglass_core::prelude::*;
 use stormglass_core::sorted::SortedMap;
-use stormglass_kernel::internal::{Director, STEP_MARK};
-use stormglass_plan::internal::script::PATIENCE;
+use stormglass_kernel::{Director, STEP_MARK};
+use stormglass_plan::script::PATIENCE;
 
 use super::monitor::{Failure, Place};
 use crate::sim::events::Event;
@@ -33,7 +32,7 @@ type Direct = Box<dyn Fn(&mut dyn Any)>;
 
 /// The [`System::SCRIPT`] of a test.
 pub(in crate::sim) fn direct<S: System<Client = AsyncProcess<S>>>(world: &mut dyn Any) {
-    let hook = attachment(Director::<S>::of(world).client()).clone();
+    let hook = Director::<S>::of(world).client().attachment.clone();
     hook.as_deref().and_then(<dyn Any>::downcast_ref::<Hook>).expect("the last client runs the script").0(
         world,
     );
@@ -205,7 +204,7 @@ impl<S: System<Node = AsyncProcess<S>, Event = Event>> Stage<S> {
         nodes.clear();
         for &node in director.plan().cluster.nodes() {
             if let Some(process) = director.node(node) {
-                nodes.push((node, context_of(process)));
+                nodes.push((node, process.context.clone()));
             }
         }
     }

@@ -8,14 +8,13 @@ use std::rc::Rc;
 use std::sync::Arc;
 use std::task::Poll;
 
-use stormglass_async::internal::{attachment, has_tasks};
 use stormglass_async::{AsyncProcess, race};
 use stormglass_core::prelude::*;
-use stormglass_explore::internal::catch_located;
-use stormglass_kernel::internal::Director;
+use stormglass_explore::catch_located;
+use stormglass_kernel::Director;
 use stormglass_plan::fault::Fault;
-use stormglass_plan::internal::script::{self, verbs};
 use stormglass_plan::scenario::Scenario;
+use stormglass_plan::script::{self, verbs};
 
 use super::monitor::{Ended, Failure, Place};
 use super::stage::{Hook, Stage};
@@ -203,7 +202,7 @@ impl<M: Message, O: Value, R: Value> Script<M, O, R> {
             failure.into_iter().for_each(|failure| notes.fail(failure));
         };
         race(has_failed, whole).await;
-        self.cx.emit(Ended { failure: notes.failure.take(), leaves_tasks: has_tasks(&self.cx) });
+        self.cx.emit(Ended { failure: notes.failure.take(), leaves_tasks: self.cx.has_tasks() });
         notes.has_ended.set(true);
     }
 }
@@ -237,7 +236,7 @@ pub(in crate::sim) fn start<M: Message, O: Value, R: Value>(
             hook = Some(Rc::new(Hook(Box::new(move |world| stage.direct(&mut Director::of(world))))) as _);
             async move { script.cx.run(script.run(async { function(script.clone()).await })).await }
         });
-        *attachment(&mut process) = hook;
+        process.attachment = hook;
         process
     })
 }

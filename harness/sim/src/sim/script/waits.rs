@@ -6,7 +6,6 @@ use std::fmt::Debug;
 use std::panic::Location;
 use std::rc::Rc;
 
-use stormglass_async::internal::{role_of, shown_by};
 use stormglass_core::prelude::*;
 use stormglass_plan::trigger::Trigger;
 
@@ -129,7 +128,7 @@ impl<M: Message, O: Value, R: Value> Script<M, O, R> {
     #[track_caller]
     pub fn role_of(&self, node: NodeId) -> Option<Role> {
         assert!(self.nodes().contains(&node), "there is no node {node}");
-        self.stage.node(node).as_ref().map(role_of)
+        self.stage.node(node).as_ref().map(|cx| cx.role())
     }
 
     /// A copy of the value that a node has [shown](stormglass_async::AsyncContext::shown) under this name. It is `None` while the node is down, has not
@@ -141,8 +140,10 @@ impl<M: Message, O: Value, R: Value> Script<M, O, R> {
     #[track_caller]
     pub fn state<T: Clone + Debug + 'static>(&self, node: NodeId, name: &str) -> Option<T> {
         assert!(self.nodes().contains(&node), "there is no node {node}");
-        let (shown, reads) =
-            (self.stage.node(node).as_ref().map(shown_by), &mut *self.stage.notes.reads.borrow_mut());
+        let (shown, reads) = (
+            self.stage.node(node).as_ref().map(|cx| cx.all_shown()),
+            &mut *self.stage.notes.reads.borrow_mut(),
+        );
         let found = shown.iter().flatten().rfind(|(own, _)| *own == name);
         let Some(value) = found.and_then(|(_, value)| value.try_borrow().ok()) else {
             reads.has_missed = true;

@@ -39,8 +39,8 @@ mod timing;
 use std::ops::RangeInclusive;
 use std::sync::{Arc, Mutex, PoisonError};
 
+use stormglass_core::check_facts::CheckFacts;
 use stormglass_core::facts::Facts;
-use stormglass_core::internal::CheckFacts;
 use stormglass_core::numbered::sort_by_key;
 use stormglass_core::random::Seed;
 use stormglass_core::time::{Duration, Time};

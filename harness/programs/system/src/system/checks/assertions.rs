@@ -13,7 +13,7 @@ use stormglass_core::verdict::{Verdict, Violation};
 use super::system::CheckedSystem;
 use crate::system::host::event::Event;
 
-pub(super) const CHECK: &str = stormglass_explore::internal::ASSERTIONS;
+pub(super) const CHECK: &str = stormglass_explore::evidence::ASSERTIONS;
 
 /// The check `assertions`, with each one that was evaluated, and whether it has always held.
 #[derive(Clone, Default)]

@@ -5,7 +5,7 @@ use stormglass_core::id::{Address, ClientId, NodeId};
 use stormglass_core::monitor::{Monitor, View};
 use stormglass_core::time::Time;
 use stormglass_core::verdict::Verdict;
-use stormglass_explore::internal::catch_located;
+use stormglass_explore::catch_located;
 
 use super::script::violation;
 use super::system::CheckedSystem;

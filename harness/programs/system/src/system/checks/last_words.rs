@@ -6,7 +6,7 @@ use stormglass_core::id::NodeId;
 use stormglass_core::time::{Duration, Time};
 use stormglass_core::verdict::ViolationDetails;
 use stormglass_linux::Exit;
-use stormglass_subject::internal::log_lines;
+use stormglass_subject::log_lines;
 
 use crate::system::host::event::Event;
 use crate::system::output::evidence::Evidence;

@@ -27,9 +27,8 @@ use stormglass_core::figure::Figure;
 use stormglass_core::id::{Address, ClientId, NodeId};
 use stormglass_core::monitor::{Monitor, View};
 use stormglass_core::time::Time;
-use stormglass_core::verdict::ViolationDetails;
-use stormglass_core::verdict::{Verdict, Violation};
-use stormglass_subject::internal::log_lines;
+use stormglass_core::verdict::{Verdict, Violation, ViolationDetails};
+use stormglass_subject::log_lines;
 
 use super::changes::ChangesHappen;
 use super::excuses::Excuses;

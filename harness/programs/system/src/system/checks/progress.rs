@@ -7,12 +7,10 @@ use stormglass_core::history::Outcome;
 use stormglass_core::id::{ClientId, NodeId};
 use stormglass_core::monitor::{Monitor, View};
 use stormglass_core::time::{Duration, Time};
-use stormglass_core::verdict::ViolationDetails;
-use stormglass_core::verdict::{Verdict, Violation};
+use stormglass_core::verdict::{Verdict, Violation, ViolationDetails};
 use stormglass_explore::report::LATE_OPERATIONS;
 use stormglass_plan::workload::Operations;
-use stormglass_subject::internal::EVERY_KIND;
-use stormglass_subject::{Judgement, WholeRun};
+use stormglass_subject::{EVERY_KIND, Judgement, WholeRun};
 
 use super::refusals;
 use super::system::CheckedSystem;

@@ -4,9 +4,8 @@ use stormglass_core::coverage::Coverage;
 use stormglass_core::id::{ClientId, NodeId};
 use stormglass_core::monitor::{Monitor, View};
 use stormglass_core::time::Time;
-use stormglass_core::verdict::ViolationDetails;
-use stormglass_core::verdict::{Verdict, Violation};
-use stormglass_plan::internal::script::{ABOUT, CHECK};
+use stormglass_core::verdict::{Verdict, Violation, ViolationDetails};
+use stormglass_plan::script::{ABOUT, CHECK};
 
 use super::system::CheckedSystem;
 use crate::system::host::event::{Event, Failure};

@@ -15,7 +15,7 @@ use stormglass_core::monitor::View;
 use stormglass_core::time::Time;
 use stormglass_explore::report::WARNED;
 use stormglass_files::programs::Dependency;
-use stormglass_subject::internal::{SERVICE_JOBS, SERVICE_MEMBERS};
+use stormglass_subject::service_counts::{SERVICE_JOBS, SERVICE_MEMBERS};
 
 use super::dead_threads::DeadThreads;
 use super::excused_exits::ExcusedExits;

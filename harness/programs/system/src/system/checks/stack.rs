@@ -6,9 +6,8 @@ use stormglass_core::evidence::Topic;
 use stormglass_core::id::{ClientId, NodeId};
 use stormglass_core::monitor::{Monitor, View};
 use stormglass_core::time::Time;
-use stormglass_core::verdict::ViolationDetails;
-use stormglass_core::verdict::{Verdict, Violation};
-use stormglass_explore::internal::REQUESTS;
+use stormglass_core::verdict::{Verdict, Violation, ViolationDetails};
+use stormglass_explore::evidence::REQUESTS;
 use stormglass_explore::report::WARNED;
 
 use super::system::CheckedSystem;

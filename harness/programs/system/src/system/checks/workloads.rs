@@ -9,8 +9,8 @@ mod weights;
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use stormglass_core::check_facts::{Assertions, CheckFacts};
 use stormglass_core::history::{History, OperationId};
-use stormglass_core::internal::{Assertions, CheckFacts};
 use stormglass_core::op::counter::{CounterOp, CounterRet};
 use stormglass_core::op::kv::{KvOp, KvRet};
 use stormglass_core::op::lock::{LockOp, LockRet};
@@ -21,9 +21,8 @@ use stormglass_isolation::isolated;
 use stormglass_judges::counter::counter_bounds;
 use stormglass_judges::final_sums::final_sums;
 use stormglass_judges::locks::{Holding, fenced_resource, fencing_tokens, mutex};
-use stormglass_subject::internal::EVERY_KIND;
 use stormglass_subject::system_under_test::is_linearizable;
-use stormglass_subject::{Judgement, SystemUnderTest, WholeRun, linearizable_kv_losses};
+use stormglass_subject::{EVERY_KIND, Judgement, SystemUnderTest, WholeRun, linearizable_kv_losses};
 
 use super::progress::{ABOUT_EVERY_KIND, ABOUT_FINAL_READS, FINAL_READS, every_kind_recovers, final_reads};
 use super::system::CheckedSystem;

@@ -5,10 +5,10 @@ use std::io;
 use std::path::{Path, PathBuf};
 use std::sync::{Arc, Mutex, PoisonError};
 
-use stormglass_files::internal::variables;
 use stormglass_files::programs::inputs::{INPUTS, PROCESSOR};
+use stormglass_files::variables;
 use stormglass_kernel::MonitoredRun;
-use stormglass_linux::internal::EndlessTurns;
+use stormglass_linux::EndlessTurns;
 use stormglass_plan::engine::Tracing;
 use stormglass_plan::plan::Plan;
 

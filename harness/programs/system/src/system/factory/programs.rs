@@ -4,12 +4,12 @@ use std::sync::Arc;
 
 use serde::ser::SerializeStruct;
 use serde::{Deserialize, Serialize, Serializer};
+use stormglass_core::check_facts::CheckFacts;
 use stormglass_core::cluster::Cluster;
 use stormglass_core::disk::{Disk, Paths};
 use stormglass_core::id::{Address, ClientId, NodeId};
-use stormglass_core::internal::network::FlowsOf;
-use stormglass_core::internal::{CheckFacts, ConnectionsOf};
 use stormglass_core::monitor::Monitor;
+use stormglass_core::network::{ConnectionsOf, FlowsOf};
 use stormglass_core::system::{Checksum, Role, System};
 use stormglass_core::time::Duration;
 use stormglass_core::trace::{DetailsOf, Traced};

@@ -15,11 +15,11 @@ use stormglass_core::time::Time;
 use stormglass_core::trace::{Logs, Record};
 use stormglass_core::verdict::Verdict;
 use stormglass_kernel::{Answer, HostSnapshot, Preempted};
-use stormglass_linux::internal::EndlessTurns;
+use stormglass_linux::EndlessTurns;
+use stormglass_plan::classes::Class;
 use stormglass_plan::engine::{Digest, InjectedFault, Stats, Tracing};
-use stormglass_plan::internal::classes::Class;
-use stormglass_plan::internal::points::Reached;
 use stormglass_plan::plan::Plan;
+use stormglass_plan::points::Reached;
 use stormglass_plan::problem::Problem;
 use stormglass_subject::{ClientHistory, ConfiguredSystem, FinishedRun, Simulation};
 

@@ -16,7 +16,7 @@ use stormglass_core::verdict::Verdict;
 use stormglass_files::programs::rehearsed::Rehearsed;
 use stormglass_files::programs::workload_name;
 use stormglass_kernel::MonitoredRun;
-use stormglass_linux::internal::EndlessTurns;
+use stormglass_linux::EndlessTurns;
 use stormglass_plan::count::Count;
 use stormglass_plan::engine::Tracing;
 use stormglass_plan::kind::Kind;
@@ -24,7 +24,7 @@ use stormglass_plan::plan::Plan;
 use stormglass_plan::problem::Problem;
 use stormglass_plan::scenario::{Members, Phases, Scenario};
 use stormglass_plan::workload::Workload;
-use stormglass_subject::internal::boot_progress;
+use stormglass_subject::boot_progress;
 use toml::{Table, Value};
 
 use super::additions::{add_users, set, turn_off_recovers};

@@ -3,7 +3,7 @@
 use stormglass_core::id::Address;
 use stormglass_files::programs::{Program, Settings};
 use stormglass_plan::plan::Plan;
-use stormglass_subject::internal::vocabulary::{Vocabulary, WatchedLine};
+use stormglass_subject::vocabulary::{Vocabulary, WatchedLine};
 
 use crate::system::settings::group::condition_of_line;
 use crate::system::settings::layout::assign;

@@ -2,7 +2,7 @@
 
 use stormglass_core::id::Address;
 use stormglass_core::time::Time;
-use stormglass_plan::internal::requests;
+use stormglass_plan::requests;
 
 use crate::system::output::text::excerpt;
 

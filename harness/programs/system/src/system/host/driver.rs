@@ -10,15 +10,15 @@ use std::net::Ipv4Addr;
 use stormglass_core::clock::EPOCH;
 use stormglass_core::commons::Noticed;
 use stormglass_core::id::Address;
-use stormglass_core::internal::network::LookupFault;
+use stormglass_core::network::LookupFault;
 use stormglass_core::random::Ratio;
 use stormglass_core::system::{HostEvent, Preemption};
 use stormglass_core::time::{Duration, Time};
-use stormglass_linux::internal::{
-    answer, attach, detach, set_lookup_fault, set_running, take_disturbed_lookups,
-};
 use stormglass_linux::net::Packet;
-use stormglass_linux::{Exit, Host, Job, Machine, Stream};
+use stormglass_linux::{
+    Exit, Host, Job, Machine, Stream, answer, attach, detach, set_lookup_fault, set_running,
+    take_disturbed_lookups,
+};
 
 use super::cluster_state::{ClusterState, wake_all};
 use super::context::Cx;

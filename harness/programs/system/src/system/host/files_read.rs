@@ -6,8 +6,8 @@ use std::io::{self, Read};
 use std::path::{Path, PathBuf};
 use std::sync::{Mutex, OnceLock, PoisonError};
 
-use stormglass_explore::internal::RealFiles;
-use stormglass_files::internal::variables;
+use stormglass_explore::real_files::RealFiles;
+use stormglass_files::variables;
 
 /// The end of the reason of a run that has met a changed file. All later runs of this process that read it are undecided too.
 pub const CHANGED: &str = "since an earlier run read it, so runs would not repeat; begin again";

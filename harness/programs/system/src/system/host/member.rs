@@ -7,7 +7,7 @@ use std::sync::{Arc, Mutex, PoisonError};
 use stormglass_core::cluster::Cluster;
 use stormglass_core::id::Address;
 use stormglass_linux::net::{Bridge, Container, ContainerId, Neighbourhood};
-use stormglass_plan::internal::script::CHECK as SCRIPT;
+use stormglass_plan::script::CHECK as SCRIPT;
 
 use crate::system::settings::group::Group;
 use crate::system::settings::layout::{Layout, ip_of};

@@ -1,6 +1,6 @@
 //! What the closures of a test in Rust tell the simulation, on any of its hosts.
 
-use stormglass_plan::internal::script::CHECK as SCRIPT;
+use stormglass_plan::script::CHECK as SCRIPT;
 
 use super::cluster_state::ClusterState;
 use super::context::Cx;

@@ -3,10 +3,10 @@
 use std::collections::BTreeMap;
 
 use stormglass_core::id::Address;
-use stormglass_core::internal::network::Segment;
+use stormglass_core::network::Segment;
 use stormglass_core::time::Time;
 use stormglass_linux::net::Packet;
-use stormglass_plan::internal::requests;
+use stormglass_plan::requests;
 
 use super::calls::{Call, Ending, body_of, header};
 

@@ -9,8 +9,9 @@ use stormglass_core::cluster::Cluster;
 use stormglass_core::id::NodeId;
 use stormglass_core::random::{CausalId, Draws, Purpose, Seed};
 use stormglass_core::time::Duration;
-use stormglass_linux::internal::{EndlessTurns, start_jitter};
-use stormglass_linux::{Command, Config, Exit, Listings, Notice, Obstacle, Stream};
+use stormglass_linux::{
+    Command, Config, EndlessTurns, Exit, Listings, Notice, Obstacle, Stream, start_jitter,
+};
 use stormglass_plan::problem::Problem;
 
 use crate::ending::{Ending, Surroundings};

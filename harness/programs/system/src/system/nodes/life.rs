@@ -2,8 +2,7 @@
 
 use stormglass_core::time::Duration;
 use stormglass_files::programs::Restart;
-use stormglass_linux::internal::{Unanswered, awaits_syncs, containers};
-use stormglass_linux::{Exit, Job};
+use stormglass_linux::{Exit, Job, Unanswered, awaits_syncs, containers};
 
 use super::ProgramNode;
 use super::incarnation::Incarnation;

@@ -4,10 +4,9 @@
 //! outlasts a loss of power. `Replace` becomes `Move` when the old container is gone, and `Move` becomes `Restart` when it has its new address.
 
 use stormglass_core::id::NodeId;
-use stormglass_core::internal::platform::{Action as Ordered, Order, Outcome};
+use stormglass_core::platform::{Action as Ordered, Order, Outcome};
 use stormglass_core::time::Duration;
-use stormglass_linux::Job;
-use stormglass_linux::internal::containers;
+use stormglass_linux::{Job, containers};
 
 use super::ProgramNode;
 use super::service::{Action, Stage};

@@ -2,10 +2,10 @@
 
 use std::net::SocketAddr;
 
-use stormglass_core::internal::network::{Flows, TIME_TO_NOTICE};
+use stormglass_core::network::{Flows, TIME_TO_NOTICE};
 use stormglass_core::time::Time;
 use stormglass_files::programs::Restart;
-use stormglass_linux::internal::{flows, has_missed_name, listeners, stalled_connections};
+use stormglass_linux::{flows, has_missed_name, listeners, stalled_connections};
 
 use super::ProgramNode;
 use super::incarnation::Incarnation;

@@ -17,9 +17,8 @@ use stormglass_core::disk::{SyncId, SyncTarget};
 use stormglass_core::id::ClientId;
 use stormglass_core::time::Time;
 use stormglass_files::programs::Dependency;
-use stormglass_linux::Job;
-use stormglass_linux::internal::containers;
 use stormglass_linux::net::Errno;
+use stormglass_linux::{Job, containers};
 
 use super::incarnation::Incarnation;
 use super::restarts::{Backoff, EarlyExits};

@@ -72,16 +72,11 @@ impl ProgramNode {
             let mut paths = Vec::from_iter(stormglass_linux::paths_on(input.host.disk).into_keys());
             paths.retain(|path| path.ends_with(".xml"));
             for path in paths {
-                stormglass_linux::internal::take_file(
-                    input.machine,
-                    (&path, LONGEST_XML),
-                    input.host,
-                    &mut |xml| {
-                        let before = tests.len();
-                        tests.extend(crate::system::output::junit::tests_in(xml));
-                        tests.len() > before
-                    },
-                );
+                stormglass_linux::take_file(input.machine, (&path, LONGEST_XML), input.host, &mut |xml| {
+                    let before = tests.len();
+                    tests.extend(crate::system::output::junit::tests_in(xml));
+                    tests.len() > before
+                });
             }
         });
         #[cfg(not(feature = "scenarios"))]

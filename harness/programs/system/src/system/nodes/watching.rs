@@ -3,7 +3,7 @@
 use std::net::IpAddr;
 
 use stormglass_core::id::Address;
-use stormglass_linux::internal::dialled;
+use stormglass_linux::dialled;
 use stormglass_linux::net::Packet;
 
 use super::ProgramNode;

@@ -9,7 +9,7 @@ use serde::Serialize;
 use stormglass_core::id::NodeId;
 use stormglass_core::verdict::ViolationDetails;
 use stormglass_linux::Obstacle;
-use stormglass_subject::internal::log_lines;
+use stormglass_subject::log_lines;
 
 /// The evidence has this many of the last lines, and this many errors before them.
 const LAST_LINES: usize = 10;

@@ -2,7 +2,7 @@
 
 use stormglass_core::id::{Address, NodeId};
 use stormglass_plan::fault::Fault;
-use stormglass_plan::internal::script::CHECK as SCRIPT;
+use stormglass_plan::script::CHECK as SCRIPT;
 use toml::{Table, Value};
 
 use crate::system::host::member::Member;

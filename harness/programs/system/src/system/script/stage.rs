@@ -2,8 +2,8 @@
 
 use stormglass_core::system::System;
 use stormglass_core::time::{Duration, Time};
-use stormglass_kernel::internal::Director;
-use stormglass_plan::internal::script::PATIENCE;
+use stormglass_kernel::Director;
+use stormglass_plan::script::PATIENCE;
 
 use super::disk;
 use super::names::Names;

@@ -6,7 +6,7 @@ use stormglass_core::id::{Address, NodeId};
 use stormglass_core::time::Duration;
 use stormglass_explore::Pattern;
 use stormglass_plan::fault::Fault;
-use stormglass_plan::internal::script::verbs;
+use stormglass_plan::script::verbs;
 use stormglass_plan::trigger::Trigger;
 use toml::{Table, Value};
 

@@ -4,7 +4,7 @@ use stormglass_core::id::{Address, NodeId};
 use stormglass_core::random::CausalId;
 use stormglass_core::system::Role;
 use stormglass_core::time::{Duration, Time};
-use stormglass_kernel::internal::{Director, Held};
+use stormglass_kernel::{Director, Held};
 
 use super::names::Names;
 use super::step::{Goal, Lines};

@@ -6,10 +6,10 @@ use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
 use stormglass_core::time::Duration;
-use stormglass_files::internal::variables::dotenv::NULL_DEVICE;
 use stormglass_files::programs::braces::escaped;
 use stormglass_files::programs::{self, Program, capabilities};
-use stormglass_linux::internal::containers::signal_named;
+use stormglass_files::variables::dotenv::NULL_DEVICE;
+use stormglass_linux::containers::signal_named;
 use stormglass_linux::{Config, User, Volume};
 use stormglass_plan::problem::Problem;
 

@@ -36,7 +36,7 @@ pub(super) fn launch(settings: &Script, scope: &Scope<'_>) -> Result<Launch, Pro
 pub(crate) fn command() -> HostFile {
     HostFile {
         path: "/usr/bin/stormglass-script".to_owned(),
-        bytes: stormglass_linux::internal::asker(),
+        bytes: stormglass_linux::asker(),
         permissions: 0o755,
     }
 }

@@ -6,8 +6,7 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use serde::Deserialize;
-use stormglass_linux::ImageFiles;
-use stormglass_linux::internal::ImageDetails;
+use stormglass_linux::{ImageDetails, ImageFiles};
 
 /// The `PATH` of an image that sets none.
 pub(crate) const USUAL_PATH: &str = "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin";

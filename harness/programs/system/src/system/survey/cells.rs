@@ -6,7 +6,7 @@ use stormglass_core::disk::CrashLoss;
 use stormglass_core::id::Address;
 use stormglass_core::random::Ratio;
 use stormglass_core::time::{Duration, Time};
-use stormglass_explore::internal::resilience::{ExperimentKind, ServiceFault};
+use stormglass_explore::resilience::{ExperimentKind, ServiceFault};
 use stormglass_plan::fault::{Clients, Crash, Delay, Direction, Fault, Isolate, Replace, Target};
 
 use stormglass_plan::latency::Latency;

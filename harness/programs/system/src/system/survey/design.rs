@@ -2,7 +2,7 @@
 
 use stormglass_core::time::{Duration, Time};
 use stormglass_explore::Report;
-use stormglass_explore::internal::resilience::{Resilience, ServiceFault};
+use stormglass_explore::resilience::{Resilience, ServiceFault};
 use stormglass_files::programs::rehearsed::Rehearsed;
 use stormglass_files::programs::{Settings, Stack};
 use stormglass_plan::latency::Latency;

@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use stormglass_core::time::Time;
-use stormglass_explore::internal::resilience::{Edge, USERS};
+use stormglass_explore::resilience::{Edge, USERS};
 
 use super::observed::Observed;
 

@@ -2,7 +2,7 @@
 
 use stormglass_core::id::Address;
 use stormglass_core::time::Time;
-use stormglass_kernel::internal::Director;
+use stormglass_kernel::Director;
 
 use crate::system::clients::AnyClient;
 use crate::system::clients::users::{Findings, Visits};

@@ -2,10 +2,10 @@
 
 use stormglass_core::id::ClientId;
 use stormglass_core::time::{Duration, Time};
-use stormglass_explore::internal::resilience::ExperimentKind;
+use stormglass_explore::resilience::ExperimentKind;
 use stormglass_plan::fault::Fault;
-use stormglass_plan::internal::script::SEARCHED;
 use stormglass_plan::plan::{Plan, PlannedFault, PlannedOperation, Timeline};
+use stormglass_plan::script::SEARCHED;
 
 use crate::system::workloads::operation::Operation;
 use crate::system::workloads::stack::{LONGEST_JUDGING, Recover, StackStep};

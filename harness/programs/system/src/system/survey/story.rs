@@ -3,7 +3,7 @@
 use stormglass_core::id::Address;
 use stormglass_core::time::{Duration, Time};
 use stormglass_core::verdict::Verdict;
-use stormglass_explore::internal::resilience::Measured;
+use stormglass_explore::resilience::Measured;
 
 use super::observed::Observed;
 use crate::system::host::calls::{Call, Ending};

@@ -4,9 +4,8 @@ use std::collections::BTreeMap;
 use std::ops::Range;
 
 use stormglass_core::time::{Duration, Time};
-use stormglass_explore::internal::resilience::ServiceFault;
-use stormglass_plan::fault::Target;
-use stormglass_plan::fault::{Exchange, ExchangeAction, GracefulRestart, Reject};
+use stormglass_explore::resilience::ServiceFault;
+use stormglass_plan::fault::{Exchange, ExchangeAction, GracefulRestart, Reject, Target};
 
 use super::cells::{before_answer, inject};
 use super::observed::Observed;

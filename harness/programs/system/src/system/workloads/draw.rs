@@ -110,7 +110,7 @@ impl Operations for Operation {
             Operation::Commit => "commit",
             Operation::Resume { .. } => "committed",
             Operation::Command { name, .. } => Kind::of(name).map_or("command", Kind::name),
-            Operation::Stack(_) => stormglass_explore::internal::NO_REQUEST,
+            Operation::Stack(_) => stormglass_explore::evidence::NO_REQUEST,
             Operation::Test { kind, .. } => interned(kind),
         }
     }

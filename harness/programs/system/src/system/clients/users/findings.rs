@@ -1,7 +1,7 @@
 //! What the users have found when the run ends.
 
 use stormglass_core::time::Time;
-use stormglass_explore::internal::resilience::{Measured, TestResult};
+use stormglass_explore::resilience::{Measured, TestResult};
 
 use crate::system::host::event::Finding;
 

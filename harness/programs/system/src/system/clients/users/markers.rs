@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 use std::net::SocketAddrV4;
 
 use stormglass_core::time::{Duration, Time};
-use stormglass_explore::internal::resilience::Loss;
+use stormglass_explore::resilience::Loss;
 use stormglass_files::programs::rehearsed::Probe;
 use stormglass_probes::{Login, Reply, Task};
 

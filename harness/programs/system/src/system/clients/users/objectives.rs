@@ -1,7 +1,7 @@
 //! Compares the figures of a cell with the objectives of the stack.
 
 use stormglass_core::time::Duration;
-use stormglass_explore::internal::resilience::Measured;
+use stormglass_explore::resilience::Measured;
 use stormglass_files::programs::Objective;
 
 use super::findings::{Findings, check};

@@ -1,9 +1,9 @@
 //! Judges the passes of a test suite: those under the faults, and those after the recovery.
 
 use stormglass_core::time::{Duration, Time};
-use stormglass_explore::internal::resilience::TestResult;
-use stormglass_plan::internal::secrets::stands_for;
-use stormglass_subject::internal::log_lines::stable_words;
+use stormglass_explore::resilience::TestResult;
+use stormglass_plan::secrets::stands_for;
+use stormglass_subject::log_lines::stable_words;
 
 use super::findings::{Findings, check};
 use super::visits::Step;

@@ -3,7 +3,7 @@
 use std::net::SocketAddrV4;
 
 use stormglass_core::time::{Duration, Time};
-use stormglass_explore::internal::resilience::Loss;
+use stormglass_explore::resilience::Loss;
 use stormglass_files::programs::{Entry, UserRequest};
 
 use super::links::Fetch;

@@ -5,7 +5,7 @@ use std::net::Ipv4Addr;
 use std::ops::Range;
 
 use stormglass_core::time::{Duration, Time};
-use stormglass_explore::internal::resilience::Measured;
+use stormglass_explore::resilience::Measured;
 use stormglass_files::programs::rehearsed::Rehearsed;
 use stormglass_linux::net::Network;
 

@@ -2,7 +2,7 @@
 
 use stormglass_core::id::NodeId;
 use stormglass_files::programs::rehearsed::{Probe, Rehearsed};
-use stormglass_linux::internal::listeners;
+use stormglass_linux::listeners;
 use stormglass_plan::problem::Problem;
 use stormglass_probes::{KINDS, Kind, Login, Reply, Task};
 

@@ -3,8 +3,8 @@
 use stormglass_core::time::{Duration, Time};
 use stormglass_files::programs::rehearsed::{Rehearsed, Visit};
 use stormglass_files::programs::{Entry, UserRequest};
-use stormglass_plan::internal::secrets::has_secret;
 use stormglass_plan::problem::Problem;
+use stormglass_plan::secrets::has_secret;
 
 use super::stage::Stage;
 use crate::system::clients::users::{

@@ -6,8 +6,7 @@ use stormglass_core::id::{Address, NodeId};
 use stormglass_core::time::{Duration, Time};
 use stormglass_core::verdict::Verdict;
 use stormglass_files::programs::Entry;
-use stormglass_kernel::MonitoredRun;
-use stormglass_kernel::internal::Director;
+use stormglass_kernel::{Director, MonitoredRun};
 
 use super::super::programs::Programs;
 use crate::system::clients::users::Errand;

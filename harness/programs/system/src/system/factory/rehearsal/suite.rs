@@ -4,8 +4,8 @@ use std::collections::BTreeSet;
 
 use stormglass_core::time::Duration;
 use stormglass_files::programs::rehearsed::{Rehearsed, Suite};
-use stormglass_plan::internal::secrets::checksum;
 use stormglass_plan::problem::Problem;
+use stormglass_plan::secrets::checksum;
 
 use super::stage::Stage;
 use crate::system::clients::users::{Errand, errors_of};

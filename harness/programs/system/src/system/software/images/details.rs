@@ -6,7 +6,7 @@ use std::path::Path;
 
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
-use stormglass_linux::internal::{FileDetails, ImageDetails, SpecialFile, is_extended_attribute};
+use stormglass_linux::{FileDetails, ImageDetails, SpecialFile, is_extended_attribute};
 
 use super::entry::{Attributes, Bytes, Kind};
 use super::tree::Tree;

@@ -7,7 +7,7 @@ use std::path::Path;
 use std::rc::Rc;
 use std::sync::Arc;
 
-use stormglass_plan::internal::secrets;
+use stormglass_plan::secrets;
 use toml::Value;
 
 use super::dotenv::{self, Definitions, Outer};

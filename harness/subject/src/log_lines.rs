@@ -115,7 +115,7 @@ pub fn crash<'l>(lines: &[&'l str], status: Option<u8>) -> Crash<'l> {
 pub fn stable_words(line: &str) -> String {
     const MOST: usize = 16;
     // A secret could no longer be recognised in these words.
-    let line = stormglass_plan::internal::secrets::masked(line);
+    let line = stormglass_plan::secrets::masked(line);
     let mut parts = line.split(" '");
     let unquoted =
         parts.next().into_iter().chain(parts.map(|it| it.split_once('\'').map_or(it, |(_, rest)| rest)));

@@ -4,7 +4,7 @@ use serde::{Serialize, Serializer};
 use stormglass_core::random::mix;
 
 use super::has_secret;
-use crate::internal::requests::{can_be_name, is_http};
+use crate::requests::{can_be_name, is_http};
 
 const SIGN: char = '#';
 

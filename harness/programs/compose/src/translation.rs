@@ -1,17 +1,15 @@
-//! What only the command and the generator of the reference use.
+//! Reads a project, and writes it as a scenario.
 
 use std::path::{Path, PathBuf};
 
-use stormglass_files::internal::variables::expansion::Variables;
+use stormglass_files::variables::expansion::Variables;
 use stormglass_files::{Diagnostics, Source};
-use stormglass_plan::internal::secrets;
+use stormglass_plan::secrets;
 
-pub use crate::keys::keys_by_place;
 use crate::node::portable;
 use crate::project::Project;
-pub use crate::scenario::Wanted;
-pub use crate::selection::Files;
-use crate::selection::Shell;
+use crate::scenario::Wanted;
+use crate::selection::{Files, Shell};
 use crate::{Translation, keys, scenario};
 
 /// Reads a project as a command does that starts in `folder`, with these variables of the environment. Also returns the first of its
@@ -19,7 +17,7 @@ use crate::{Translation, keys, scenario};
 ///
 /// # Errors
 /// The first thing that is invalid, or that cannot be simulated.
-pub fn translate(
+pub fn translate_project(
     files: &Files,
     folder: &Path,
     environment: Variables,

@@ -19,9 +19,9 @@ use std::collections::BTreeSet;
 use std::sync::Arc;
 
 use serde::{Deserialize, Serialize};
-use stormglass_plan::internal::secrets;
 use stormglass_plan::problem::Problem;
 use stormglass_plan::scenario::Scenario;
+use stormglass_plan::secrets;
 use toml::{Table, Value};
 
 pub use budget::{Budget, MOST_BYTES};

@@ -6,7 +6,7 @@ use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
 use std::sync::{Arc, Mutex, PoisonError};
 
-use stormglass_plan::internal::secrets;
+use stormglass_plan::secrets;
 use toml::{Table, Value};
 
 use super::public::Public;

@@ -66,3 +66,6 @@ pub struct LookupFault {
     /// Whether their answers say that the server has failed.
     pub fails: bool,
 }
+
+/// Counts the open connections of a node with another host.
+pub struct ConnectionsOf<N>(pub fn(&N, crate::id::Address) -> usize);

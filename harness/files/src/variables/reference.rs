@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use serde::{Deserialize, Serialize};
-use stormglass_plan::internal::secrets;
+use stormglass_plan::secrets;
 use toml::Value;
 
 use super::finder::Finder;

@@ -1,13 +1,4 @@
-//! What only the crates of Stormglass share. Nothing here is promised to other programs.
-
-pub mod boot_progress;
-pub mod incidents;
-pub mod log_lines;
-pub mod vocabulary;
-
-pub use crate::measuring::{CUT_OFF, cut_off_figure};
-pub use crate::missing_writes::count_reads;
-pub use crate::recovers::streams::{EVERY_KIND, Streams};
+//! What a run of real programs counts for each of its services.
 
 /// What `service NAME` counts for the nodes of a server, whatever `checks` says. Those that are not ready at the end are counted as excused.
 pub const SERVICE_MEMBERS: &str = "members running at the end";
