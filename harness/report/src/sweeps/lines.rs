@@ -100,7 +100,6 @@ struct Line<'r> {
     not_checked: Vec<&'r str>,
     #[serde(flatten)]
     summary: Summary,
-
     #[serde(rename = "more-effects", skip_serializing_if = "Effects::is_empty")]
     more_effects: Effects,
     /// The figures that every system has, if the sweep measured them.
