@@ -59,7 +59,7 @@ STORE_SECONDS = 60
 
 # Checks and what only they read, figures, declarations and texts are not protocol code.
 OTHER_FILES = re.compile(
-    r"monitor|judge|measurement|/(lib|compat|system|parts?|settings|bugs|conditions|event|operation|no_effect|checks"
+    r"monitor|judge|measurement|/(lib|system|parts?|settings|bugs|conditions|event|operation|no_effect|checks"
     r"|prediction|latency|client_recovery|promises|fails_back)\.rs$"
 )
 OTHER_FUNCTIONS = re.compile(r"::(fmt|awaits|metrics|role|digest|part_of|frequent_kind|trusts_itself)$")
