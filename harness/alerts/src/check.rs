@@ -211,7 +211,7 @@ impl AlertCheck {
             ] {
                 lines.extend(with.iter().filter(|alert| !without.contains(alert)).map(|alert| {
                     let text = format!("alert {alert} {verb}");
-                    (kind, Line { at: probe.at, text, conflicting: marked.contains(alert) })
+                    (kind, Line { at: probe.at, text, conflicting: marked.contains(alert), is_fault: false })
                 }));
             }
         }
@@ -247,9 +247,19 @@ fn with_faults(incidents: &[Incident], changes: Vec<Line>) -> Vec<Line> {
     for Incident { kind, at, until, targets, .. } in incidents {
         let instances = targets.iter().flatten().filter(|(label, _)| *label == "instance");
         let nodes: String = instances.map(|(_, node)| format!(" {node}")).collect();
-        lines.push(Line { at: *at, text: format!("fault {kind}{nodes}"), conflicting: false });
+        lines.push(Line {
+            at: *at,
+            text: format!("fault {kind}{nodes}"),
+            conflicting: false,
+            is_fault: true,
+        });
         if at < until {
-            lines.push(Line { at: *until, text: format!("fault {kind} ends"), conflicting: false });
+            lines.push(Line {
+                at: *until,
+                text: format!("fault {kind} ends"),
+                conflicting: false,
+                is_fault: true,
+            });
         }
     }
     lines.extend(changes);

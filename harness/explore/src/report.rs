@@ -125,6 +125,8 @@ pub struct Line {
     pub text: String,
     /// Whether it is part of the violation: one of the operations or events that conflict.
     pub conflicting: bool,
+    /// Whether it tells the beginning or the end of a fault.
+    pub is_fault: bool,
 }
 
 /// The cases of a check that excuses single failures after the faults, because the system promises no time of recovery. Reports warn of these.

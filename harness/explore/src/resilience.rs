@@ -98,6 +98,8 @@ pub struct Measured {
 pub struct Loss {
     /// A service with markers, or a request that creates something.
     pub place: String,
+    /// Whether it is a request, whose writes can be in any service.
+    pub is_request: bool,
     pub written: usize,
     /// `None` if they could not be read.
     pub lost: Option<usize>,
@@ -152,9 +154,7 @@ impl Measured {
                 rest.is_empty() || rest.strip_prefix('-').is_some_and(|it| it.parse::<u32>().is_ok())
             })
         };
-        self.losses
-            .iter()
-            .any(|it| it.place.contains(' ') || service.is_none_or(|service| is_own(&it.place, service)))
+        self.losses.iter().any(|it| it.is_request || service.is_none_or(|service| is_own(&it.place, service)))
     }
 
     /// How many acknowledged writes are known to be lost.

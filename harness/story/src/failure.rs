@@ -161,7 +161,7 @@ pub fn failure_page(failure: &Failure<'_>) -> String {
 #[must_use]
 pub fn timeline_text(timeline: &[Line]) -> String {
     let mut page = String::new();
-    for Line { at, text, conflicting } in timeline {
+    for Line { at, text, conflicting, .. } in timeline {
         let mark = if *conflicting { '•' } else { ' ' };
         // Text of the system must stay on one line.
         let text = text.replace('\n', "\\n");

@@ -104,20 +104,21 @@ pub(crate) fn faults(plan: &Plan, injected: &[InjectedFault], names: &HostNames)
             it.until.filter(|&until| until > it.at).map(|at| (at, format!("{} ends", inject.kind().name())));
         [(it.at, names.text(&inject.to_string()))].into_iter().chain(end)
     };
-    let line = |(at, text)| Line { at, text: format!("fault {text}"), conflicting: false };
+    let line = |(at, text)| Line { at, text: format!("fault {text}"), conflicting: false, is_fault: true };
     injected.iter().flat_map(of_fault).map(line).collect()
 }
 
 /// A system's own story takes the place of all lines but those of faults and of the violation.
 pub(crate) fn with_story(mut lines: Vec<Line>, story: Vec<(Time, String)>) -> Vec<Line> {
     if !story.is_empty() {
-        lines.retain(|line| line.conflicting || line.text.starts_with("fault "));
+        lines.retain(|line| line.conflicting || line.is_fault);
         let is_new =
             |(at, text): &(Time, String)| lines.iter().all(|line| line.at != *at || line.text != *text);
         let told = Vec::from_iter(story.into_iter().filter(is_new).map(|(at, text)| Line {
             at,
             text,
             conflicting: false,
+            is_fault: false,
         }));
         lines.extend(told);
         stormglass_core::numbered::sort_by_key(&mut lines, |line| (line.at, line.conflicting));
@@ -177,7 +178,12 @@ fn of_violation(violation: &Violation, run: &TracedRun<'_>, has_output: bool) ->
 fn lines(items: &[Item], run: &TracedRun<'_>) -> Vec<Line> {
     items
         .iter()
-        .map(|item| Line { at: item.at, text: item.words(run.names), conflicting: item.conflicting })
+        .map(|item| Line {
+            at: item.at,
+            text: item.words(run.names),
+            conflicting: item.conflicting,
+            is_fault: item.is_fault(),
+        })
         .collect()
 }
 
@@ -202,7 +208,7 @@ pub fn milestones(trace: &Trace, plan: &Plan, faults: &[InjectedFault], phrases:
             }
             _ => continue,
         };
-        lines.push(Line { at: record.at, text, conflicting: false });
+        lines.push(Line { at: record.at, text, conflicting: false, is_fault: record.kind == Kind::Fault });
     }
     lines
 }

@@ -221,7 +221,7 @@ fn recording_of(simulation: Simulation, operations: Vec<RecordedOperation>, end:
         evidence: vec![format!("Longest legal order: 2 of 3 operations. {payload}")],
         ..Violation::new("linearizable", format!("read 0 → 1, but 1 had been overwritten {payload}"))
     };
-    let line = |at, text: &str, conflicting| Line { at, text: text.to_owned(), conflicting };
+    let line = |at, text: &str, conflicting| Line { at, text: text.to_owned(), conflicting, is_fault: false };
     let mut timeline =
         vec![line(at(simulation.cut.0), &format!("fault isolate begins on n{ISOLATED}"), false)];
     timeline.extend(

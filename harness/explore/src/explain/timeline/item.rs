@@ -126,6 +126,10 @@ impl Item {
         matches!(&self.subject, Subject::Hosts(hosts) if hosts.iter().all(|host| host.node().is_some()))
     }
 
+    pub(super) fn is_fault(&self) -> bool {
+        self.subject == Subject::Fault
+    }
+
     /// Adds `later` as a repetition of this item.
     pub(super) fn repeat(&mut self, later: Item) {
         self.count += later.count;

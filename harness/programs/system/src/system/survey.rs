@@ -89,13 +89,11 @@ impl StackSurvey {
             return (first, Vec::new());
         };
         let (run, setting) = (|setting| self.run(lab, design, setting), &first.setting);
-        if findings.has_old_address
+        if !findings.old_addresses.is_empty()
             && let Some(setting) = setting.with_same_address()
         {
             let (again, _) = self.confirm(lab, design, run(setting));
-            let warnings =
-                findings.warnings.iter().filter(|it| it.contains("old address")).cloned().collect();
-            return (again, warnings);
+            return (again, findings.old_addresses.clone());
         }
         let is_innocent = match () {
             () if setting.fault.is_none() => first.violates(check::RECOVERS),

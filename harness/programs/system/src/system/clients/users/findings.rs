@@ -27,8 +27,8 @@ pub(crate) struct Findings {
     pub(crate) has_suspect: bool,
     /// When a request of the suite first failed in a pass that failed. Its tests may have left data behind.
     pub(crate) aborted: Option<Time>,
-    /// Whether the stack has not recovered because of an address that a container has left.
-    pub(crate) has_old_address: bool,
+    /// The warnings for a stack that has not recovered because of an address that a container has left.
+    pub(crate) old_addresses: Vec<String>,
 }
 
 impl Findings {

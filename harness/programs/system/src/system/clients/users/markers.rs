@@ -78,7 +78,7 @@ impl Markers {
 
     pub(super) fn loss(&self) -> Option<Loss> {
         let written = self.acknowledged.len();
-        (written > 0).then(|| Loss { place: self.place.clone(), written, lost: self.lost })
+        (written > 0).then(|| Loss { place: self.place.clone(), is_request: false, written, lost: self.lost })
     }
 
     pub(super) fn proceed(&mut self, step: &mut Step<'_>, visits: &mut Visits) {

@@ -240,10 +240,11 @@ pub(super) fn excuses(
     let old = state.old_address.filter(|(at, ..)| step.now.since(*at) < step.rehearsed.patience);
     if let Some((_, caller, callee)) = old {
         let (caller, callee) = (step.member.service_of(caller), step.member.service_of(callee));
-        findings.has_old_address = true;
-        findings.warn(format!(
+        let warning = format!(
             "`{caller}` keeps the old address of `{callee}`, and never works again if a new container gets another one, which Docker does not rule out; let it look the name up again"
-        ));
+        );
+        findings.old_addresses.extend((!findings.old_addresses.contains(&warning)).then(|| warning.clone()));
+        findings.warn(warning);
     } else if settings.only_warns {
         findings.warn(format!(
             "the recovery was not judged, because this also happens without the fault: {}",

@@ -145,6 +145,7 @@ impl Traffic {
             let lost = own.iter().filter(|it| **it == Some(false)).count();
             let is_known = lost > 0 || !own.contains(&None);
             (!own.is_empty()).then(|| Loss {
+                is_request: true,
                 place: title(&request.request),
                 written: own.len(),
                 lost: is_known.then_some(lost),
