@@ -1,6 +1,6 @@
 //! Deterministic chaos testing for distributed systems.
 //!
-//! This crate re-exports all others. The smallest test is a [`Sim`] of async functions. If that is all you need, `stormglass-sim` builds much faster.
+//! This crate has everything that the manual shows. The smallest test is a [`Sim`] of async functions. If that is all you need, `stormglass-sim` builds much faster.
 //!
 //! For a larger system, implement [`System`](core::system::System) with the types of
 //! [`prelude`] and register it. Then you have a command line for your system, and a test for each scenario:
@@ -46,25 +46,29 @@
 //! | `span-filters` | log filters that name spans and fields, beyond `raft=debug,warn` |
 //! | `proptest` | strategies that generate plans and histories |
 
-pub use stormglass_alerts as alerts;
 pub use stormglass_async as async_nodes;
 pub use stormglass_check as check;
-pub use stormglass_cli as cli;
 pub use stormglass_core as core;
-pub use stormglass_explore as explore;
-pub use stormglass_files as files;
-pub use stormglass_kernel as kernel;
 pub use stormglass_kit as kit;
-pub use stormglass_logging as logging;
 pub use stormglass_plan as plan;
 #[cfg(feature = "programs")]
 pub use stormglass_programs as programs;
-pub use stormglass_report as report;
 #[cfg(feature = "proptest")]
 pub use stormglass_strategies as strategies;
-pub use stormglass_subject as subject;
-pub use stormglass_threads as threads;
 pub use stormglass_threads::outside;
+
+/// What a [`SystemUnderTest`] is told about its promises, and what its closures get.
+pub mod subject {
+    pub use stormglass_subject::{
+        Absence, AddEngines, AnySystem, FaultModel, Judgement, Measures, RecoveryObjective, WholeRun, Window,
+        due_operations, linearizable_kv_losses, lost_kv_writes, served_at,
+    };
+}
+
+/// The threads of the tested code.
+pub mod threads {
+    pub use stormglass_threads::{Patience, allow};
+}
 
 pub mod testing;
 mod upgrade;

@@ -12,13 +12,13 @@ use proptest::test_runner::{Config, FileFailurePersistence, TestCaseError, TestE
 use shop::Shop;
 use stormglass::check::{KvModel, linearizable};
 use stormglass::core::op::kv::KvOp;
-use stormglass::kernel::Kernel;
 use stormglass::plan::engine::{Engine as _, Tracing};
 use stormglass::plan::fault::{Fault, Target};
 use stormglass::plan::scenario::{Scenario, TimedFault};
 use stormglass::plan::workload::Kv;
 use stormglass::prelude::*;
 use stormglass::strategies::{DrawnPlan, plans};
+use stormglass_kernel::Kernel;
 
 /// One node, one to three clients, and optionally three crashes. The node loses all data in a crash.
 fn scenarios(crashes: bool) -> impl Strategy<Value = Scenario> {

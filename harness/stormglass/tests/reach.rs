@@ -8,13 +8,13 @@ use std::fs;
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 use stormglass::async_nodes::{AsyncContext, AsyncProcess};
-use stormglass::cli::exit::ExitStatus;
 use stormglass::core::figure::Figure;
 use stormglass::core::op::kv::{KvOp, KvRet};
 use stormglass::core::reach::Reach;
 use stormglass::core::settings::DrawnSetting;
 use stormglass::prelude::*;
 use stormglass::{App, Library, Registry, linearizable_kv};
+use stormglass_cli::exit::ExitStatus;
 use tempfile::TempDir;
 
 const SCENARIO: &str = r#"

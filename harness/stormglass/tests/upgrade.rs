@@ -6,12 +6,12 @@ use std::collections::BTreeMap;
 
 use serde::{Deserialize, Serialize};
 use stormglass::core::op::kv::{KvOp, KvRet};
-use stormglass::explore::Subject;
-use stormglass::files::Source;
 use stormglass::plan::change::Change;
 use stormglass::plan::engine::Tracing;
 use stormglass::prelude::*;
 use stormglass::{Upgrade, linearizable_kv};
+use stormglass_explore::Subject;
+use stormglass_files::Source;
 
 /// A store on one node that keeps its values in a file, and calls its requests by the given name.
 macro_rules! release {

@@ -3,7 +3,7 @@
 use std::path::Path;
 
 use crate::support::{snapshots, stormglass};
-use stormglass::cli::exit::ExitStatus;
+use stormglass_cli::exit::ExitStatus;
 use stormglass_scenarios::registry;
 
 fn in_folder(folder: &Path, arguments: &[&str]) -> Result<(String, ExitStatus), String> {

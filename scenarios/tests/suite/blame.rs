@@ -4,11 +4,11 @@ use std::sync::atomic::AtomicBool;
 
 use crate::support::{snapshots, stormglass};
 use stormglass::core::random::Seed;
-use stormglass::explore::blame::{Blame, Forks};
-use stormglass::explore::shrink::Effort;
-use stormglass::files::Source;
 use stormglass::plan::scenario::Scenario;
-use stormglass::report::blame_page;
+use stormglass_explore::blame::{Blame, Forks};
+use stormglass_explore::shrink::Effort;
+use stormglass_files::Source;
+use stormglass_report::blame_page;
 use stormglass_scenarios::{library, registry};
 
 /// The blame for the failure of a kept plan.
@@ -22,7 +22,7 @@ fn blamed_until(name: &str, jobs: usize, stop: &AtomicBool) -> Blame {
     let registry = registry();
     let head = source.plan_head(&registry.names()).unwrap();
     let case = registry.get(&head.system).unwrap().saved_case(&source).unwrap();
-    let report = stormglass::explore::audited(&*case, Seed(0)).unwrap();
+    let report = stormglass_explore::audited(&*case, Seed(0)).unwrap();
     let forks = Forks { min: 64, effort: Effort::DEFAULT, jobs, stop };
     case.blame(Seed(0), report.verdict.check(), &forks).unwrap().unwrap()
 }

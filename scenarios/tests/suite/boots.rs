@@ -7,11 +7,11 @@ use std::thread::yield_now;
 
 use stormglass::core::random::CausalId;
 use stormglass::core::trace::Kind;
-use stormglass::explore::{Case, Sweep};
-use stormglass::files::Source;
 use stormglass::plan::engine::Tracing;
 use stormglass::plan::plan::Plan;
 use stormglass::prelude::*;
+use stormglass_explore::{Case, Sweep};
+use stormglass_files::Source;
 use stormglass_scenarios::registry;
 use tempfile::{TempDir, tempdir};
 

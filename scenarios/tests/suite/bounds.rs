@@ -1,7 +1,7 @@
 //! A figure beyond its bound does not pass, and an excuse covers only what its fault explains. The files are in `snapshots/inputs`.
 
 use serde_json::Value;
-use stormglass::cli::exit::ExitStatus::{self, Ok, Undecided, Violated};
+use stormglass_cli::exit::ExitStatus::{self, Ok, Undecided, Violated};
 
 use crate::support::stormglass;
 use crate::verdicts::{INPUTS, assert_has, json, output};

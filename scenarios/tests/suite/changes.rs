@@ -1,12 +1,12 @@
 //! Changes during a run, and recovery from backups. Losses are counted again from the history of the clients.
 
 use stormglass::core::op::kv::{KvOp, KvRet};
-use stormglass::explore::{Case, Report};
-use stormglass::files::Source;
 use stormglass::plan::engine::Tracing;
 use stormglass::prelude::*;
-use stormglass::subject::system_under_test::is_linearizable;
+use stormglass_explore::{Case, Report};
+use stormglass_files::Source;
 use stormglass_scenarios::registry;
+use stormglass_subject::system_under_test::is_linearizable;
 
 use crate::support::stormglass;
 

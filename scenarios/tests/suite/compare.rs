@@ -1,7 +1,7 @@
 //! Tests of `compare`.
 
 use serde_json::Value;
-use stormglass::cli::exit::ExitStatus;
+use stormglass_cli::exit::ExitStatus;
 
 use crate::support::{snapshots, stormglass};
 

@@ -4,8 +4,8 @@ use stormglass::core::random::{CausalId, Draws, Purpose, Seed};
 use stormglass::core::time::{Duration, Time};
 use stormglass::plan::engine::Tracing;
 use stormglass::plan::plan::Plan;
-use stormglass::subject::FinishedRun;
 use stormglass_scenarios::{library, registry, systems};
+use stormglass_subject::FinishedRun;
 
 const STORMS: [&str; 6] = [
     "raft/storm",

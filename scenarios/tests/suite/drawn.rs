@@ -12,8 +12,8 @@ use stormglass::plan::nemesis::Nemesis;
 use stormglass::plan::plan::Plan;
 use stormglass::plan::scenario::{Phases, TimedFault};
 use stormglass::prelude::Duration;
-use stormglass::subject::AnySystem;
 use stormglass_scenarios::{library, registry, systems};
+use stormglass_subject::AnySystem;
 
 /// Every shipped system, with its storm.
 pub(crate) fn storms() -> Vec<(Arc<dyn AnySystem>, Scenario)> {
@@ -70,7 +70,7 @@ fn every_system_is_slow_on_slow_machines() {
         let (late, calm) = (run(&calm.clone().fault(slow)), run(&calm));
         let effect = late.injected_faults[0].effect;
         assert!(effect.inputs > 100 && effect.delay > Duration::from_millis(100), "{name}: {effect}");
-        let waited = |run: &stormglass::subject::FinishedRun| {
+        let waited = |run: &stormglass_subject::FinishedRun| {
             let outline = run.history.outline();
             let spans = outline
                 .operations()

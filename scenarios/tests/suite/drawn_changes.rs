@@ -1,6 +1,6 @@
 //! What storms draw beside their faults: other settings for some nodes, and modes with the steps of an operator or with written faults.
 
-use stormglass::cli::exit::ExitStatus::{Ok, Violated};
+use stormglass_cli::exit::ExitStatus::{Ok, Violated};
 
 use crate::bounds::written;
 use crate::support::stormglass;

@@ -2,13 +2,13 @@
 
 use std::sync::Arc;
 
-use stormglass::cli::exit::ExitStatus;
 use stormglass::core::random::Seed;
 use stormglass::core::verdict::Verdict;
 use stormglass::plan::engine::Tracing;
 use stormglass::plan::fault::{Fault, Target};
 use stormglass::plan::plan::{PlannedFault, Timeline};
 use stormglass::prelude::Duration;
+use stormglass_cli::exit::ExitStatus;
 
 use crate::drawn::storms;
 use crate::support::stormglass;

@@ -42,7 +42,7 @@ fn a_worker_that_misses_the_canary_publishes_nothing() {
 /// Workers read their scenario from the manifest, where it is text.
 #[test]
 fn every_shipped_scenario_is_the_same_after_writing_and_reading() {
-    use stormglass::files::scenario_text;
+    use stormglass_files::scenario_text;
     let (registry, library) = (stormglass_scenarios::registry(), stormglass_scenarios::library());
     for name in [library.names().unwrap(), library.skipped()].concat() {
         let scenario = library.load(&name, &registry).unwrap().scenario;

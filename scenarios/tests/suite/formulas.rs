@@ -2,7 +2,7 @@
 
 use stormglass::core::random::Seed;
 use stormglass::plan::engine::Tracing;
-use stormglass::report::figures::{Figures, Statistics};
+use stormglass_report::figures::{Figures, Statistics};
 use stormglass_scenarios::{library, registry};
 
 #[test]

@@ -4,18 +4,18 @@ mod drill;
 
 use std::collections::BTreeSet;
 
-use stormglass::cli::exit::ExitStatus;
 use stormglass::core::figure::Figure;
 use stormglass::core::history::History;
 use stormglass::core::op::kv::{KvOp, KvRet};
 use stormglass::core::random::Seed;
 use stormglass::core::time::Time;
 use stormglass::core::verdict::Verdict;
-use stormglass::explore::{Case, Report};
-use stormglass::files::{Source, to_toml};
 use stormglass::plan::engine::Tracing;
 use stormglass::plan::operation::Op;
 use stormglass::plan::plan::Plan;
+use stormglass_cli::exit::ExitStatus;
+use stormglass_explore::{Case, Report};
+use stormglass_files::{Source, to_toml};
 use stormglass_scenarios::registry;
 
 use crate::support::stormglass;

@@ -2,7 +2,7 @@
 
 use std::fs;
 
-use stormglass::cli::exit::ExitStatus;
+use stormglass_cli::exit::ExitStatus;
 use tempfile::{TempDir, tempdir};
 
 use crate::support::stormglass;

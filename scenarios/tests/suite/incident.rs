@@ -3,10 +3,10 @@
 use stormglass::Scenario;
 use stormglass::check::availability::Scope;
 use stormglass::core::trace::{Kind, Record};
-use stormglass::explore::Case;
-use stormglass::explore::incident::Messages;
 use stormglass::plan::engine::Tracing;
 use stormglass::prelude::*;
+use stormglass_explore::Case;
+use stormglass_explore::incident::Messages;
 use stormglass_scenarios::{library, registry};
 
 use crate::support::stormglass;

@@ -4,7 +4,7 @@ use std::fs;
 use std::sync::OnceLock;
 
 use stormglass::App;
-use stormglass::cli::kept;
+use stormglass_cli::kept;
 use stormglass_scenarios::{library, registry};
 use tempfile::{TempDir, tempdir};
 

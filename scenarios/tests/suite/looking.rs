@@ -6,8 +6,8 @@ use std::process::{Command, Stdio};
 
 use crate::support::{snapshots, stormglass};
 use serde_json::Value;
-use stormglass::cli::exit::ExitStatus;
 use stormglass::prelude::Duration;
+use stormglass_cli::exit::ExitStatus;
 
 /// A short scenario, to keep its pages short.
 const SHORT: &str = r#"

@@ -1,6 +1,6 @@
 //! Plans on which storms found defects of correct systems, or of their checks.
 
-use stormglass::cli::exit::ExitStatus;
+use stormglass_cli::exit::ExitStatus;
 
 use crate::support::stormglass;
 

@@ -1,8 +1,8 @@
 //! How the migrations that a system declares change a scenario.
 
 use stormglass::NameKind::{Bug, Check, Point, Setting};
-use stormglass::files::Source;
 use stormglass::{Migrations, Scenario};
+use stormglass_files::Source;
 
 fn scenario(lines: &str) -> Scenario {
     let text = format!("name = 'a/b'\nabout = 'A test.'\nsystem = 'a'\nworkload.kv = {{}}\n{lines}");

@@ -7,7 +7,7 @@ fn trace(scenario: &str, seed: u64, settings: &[&str]) -> String {
     let mut arguments = vec!["replay", scenario, "--seed", &seed, "--trace"];
     arguments.extend(settings.iter().flat_map(|setting| ["--set", setting]));
     let (trace, status) = stormglass(&arguments).unwrap();
-    assert_eq!(status, stormglass::cli::exit::ExitStatus::Ok, "{trace}");
+    assert_eq!(status, stormglass_cli::exit::ExitStatus::Ok, "{trace}");
     trace
 }
 

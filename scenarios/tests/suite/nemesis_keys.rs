@@ -1,9 +1,9 @@
 //! What every system does with the keys of `[nemesis]`, and with faults that have no meaning for it.
 
 use stormglass::core::time::Duration;
-use stormglass::files::{Override, Source, scenario_text, schema};
 use stormglass::plan::kind::Kind;
 use stormglass::plan::nemesis::{Profile, Shape};
+use stormglass_files::{Override, Source, scenario_text, schema};
 use stormglass_scenarios::{library, registry};
 
 use crate::support::stormglass;

@@ -7,14 +7,14 @@ use stormglass::Scenario;
 use stormglass::core::id::{Address, NodeId};
 use stormglass::core::random::Seed;
 use stormglass::core::trace::{Kind, Record};
-use stormglass::files::Source;
 use stormglass::plan::engine::Tracing;
 use stormglass::plan::fault::{Fault, Target};
 use stormglass::plan::latency::Latency;
 use stormglass::plan::plan::{Plan, PlannedFault};
 use stormglass::prelude::{Cluster, Duration, Time};
-use stormglass::subject::FinishedRun;
+use stormglass_files::Source;
 use stormglass_scenarios::{registry, systems};
+use stormglass_subject::FinishedRun;
 
 use crate::drawn::storms;
 

@@ -173,7 +173,7 @@ fn signalled(words: &[&str], keys: &str, signal: &str) -> (String, String) {
     let has_worker = || {
         let threads = std::fs::read_dir(format!("/proc/{process}/task")).unwrap().flatten();
         let mut names = threads.flat_map(|thread| std::fs::read_to_string(thread.path().join("comm")));
-        names.any(|name| name.trim() == stormglass::explore::sweep::WORKER)
+        names.any(|name| name.trim() == stormglass_explore::sweep::WORKER)
     };
     while sweep.try_wait().unwrap().is_none() && !has_worker() {
         std::thread::yield_now();

@@ -1,7 +1,7 @@
 //! The system `backup` with hourly backups and a failover within minutes.
 
 use serde_json::Value;
-use stormglass::cli::exit::ExitStatus;
+use stormglass_cli::exit::ExitStatus;
 
 use crate::support::stormglass;
 

@@ -1,7 +1,7 @@
 //! The conditions and `buggify` points of the shipped systems.
 
 use serde_json::Value;
-use stormglass::cli::exit::ExitStatus;
+use stormglass_cli::exit::ExitStatus;
 
 use crate::drawn::storms;
 use crate::support::stormglass;

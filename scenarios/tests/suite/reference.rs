@@ -5,10 +5,10 @@ use std::process::Command;
 use std::{env, fs};
 
 use serde_json::Value;
-use stormglass::files::{parameters, schema};
 use stormglass::plan::fault::Target;
 use stormglass::plan::kind::{Family, Kind};
 use stormglass::plan::nemesis::Profile;
+use stormglass_files::{parameters, schema};
 
 #[test]
 fn the_reference_of_commands_is_up_to_date() {

@@ -3,17 +3,17 @@
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
-use stormglass::explore::Report;
-use stormglass::kernel::Kernel;
 use stormglass::plan::engine::{Engine, Run, Tracing};
 use stormglass::plan::fault::{Fault, Target};
 use stormglass::plan::kind::Kind;
 use stormglass::plan::plan::{Plan, PlannedFault};
 use stormglass::plan::scenario::TimedFault;
 use stormglass::prelude::*;
-use stormglass::subject::AddEngines;
 use stormglass::{Registry, Scenario, SystemUnderTest};
+use stormglass_explore::Report;
+use stormglass_kernel::Kernel;
 use stormglass_scenarios::{library, registry, registry_on, systems};
+use stormglass_subject::AddEngines;
 
 /// The kernel, but from the middle of the chaos phase on no message arrives. The checks are not told of it, so the system seems to be dead.
 #[derive(Clone)]

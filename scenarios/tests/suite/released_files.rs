@@ -6,16 +6,16 @@
 use std::fs;
 use std::path::{Path, PathBuf};
 
-use stormglass::cli::exit::ExitStatus;
-use stormglass::cli::kept;
 use stormglass::core::op::kv::KvOp;
 use stormglass::core::op::lock::LockOp;
 use stormglass::core::random::Seed;
-use stormglass::files::composed::Composed;
-use stormglass::files::{Source, to_toml};
 use stormglass::plan::plan;
 use stormglass::plan::workload::Workload;
 use stormglass::{App, Library};
+use stormglass_cli::exit::ExitStatus;
+use stormglass_cli::kept;
+use stormglass_files::composed::Composed;
+use stormglass_files::{Source, to_toml};
 use stormglass_scenarios::{library, registry};
 use toml::{Table, Value};
 

@@ -1,6 +1,6 @@
 //! Editors find the schema of scenario files, and it matches the Rust types.
 
-use stormglass::files::schema;
+use stormglass_files::schema;
 use stormglass_scenarios::library;
 
 /// The schema file is the output of `stormglass schema`. Update it with `just schema`.

@@ -1,7 +1,7 @@
 //! The systematic search with systems in Rust.
 
 use serde_json::{Value, json};
-use stormglass::cli::exit::ExitStatus;
+use stormglass_cli::exit::ExitStatus;
 use stormglass_scenarios::{library, registry};
 
 use crate::process::command;

@@ -4,9 +4,9 @@ use std::fs;
 
 use serde_json::Value;
 use stormglass::core::time::{Duration, Time};
-use stormglass::files::Source;
 use stormglass::plan::engine::Tracing;
 use stormglass::prelude::*;
+use stormglass_files::Source;
 use stormglass_scenarios::registry;
 use tempfile::tempdir;
 

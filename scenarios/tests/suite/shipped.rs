@@ -3,7 +3,7 @@
 mod searches;
 
 use stormglass::Scenario;
-use stormglass::cli::exit::ExitStatus;
+use stormglass_cli::exit::ExitStatus;
 use stormglass_scenarios::{library, registry};
 
 use crate::support::stormglass;

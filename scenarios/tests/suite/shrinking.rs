@@ -6,13 +6,13 @@ use std::sync::atomic::AtomicBool;
 
 use crate::support::{snapshots, stormglass};
 use stormglass::App;
-use stormglass::cli::exit::ExitStatus;
-use stormglass::cli::kept;
+use stormglass_cli::exit::ExitStatus;
+use stormglass_cli::kept;
 use stormglass_scenarios::{library, registry};
 
-use stormglass::explore::shrink::{Effort, EndReason, Options};
-use stormglass::explore::{Minimized, Sweep};
-use stormglass::files::Source;
+use stormglass_explore::shrink::{Effort, EndReason, Options};
+use stormglass_explore::{Minimized, Sweep};
+use stormglass_files::Source;
 
 /// Minimizes the first failure of a scenario, with this number of workers.
 fn minimized(scenario: &str, check: &str, jobs: usize) -> Minimized {
@@ -21,7 +21,7 @@ fn minimized(scenario: &str, check: &str, jobs: usize) -> Minimized {
     let case = loaded.case(&registry).unwrap_or_else(|mistake| panic!("{mistake}"));
     let mut found = None;
     let sweep = Sweep { seeds: loaded.scenario.seed_range(), jobs: 1 };
-    let each = |report: stormglass::explore::Report| {
+    let each = |report: stormglass_explore::Report| {
         let broken =
             report.verdicts.iter().any(|verdict| verdict.violation().is_some() && verdict.check() == check);
         found = broken.then_some(report.seed);
@@ -70,9 +70,9 @@ fn minimized_failures_are_small_and_show_the_same_violation() {
             .unwrap()
             .regression(&source)
             .unwrap_or_else(|mistakes| panic!("{mistakes}"));
-        let again = stormglass::explore::audited(&*kept.case, report.seed).unwrap();
+        let again = stormglass_explore::audited(&*kept.case, report.seed).unwrap();
         assert_eq!((again.digest, &again.verdict), (report.digest, &report.verdict), "{scenario}");
-        let twin = stormglass::explore::audited(&*kept.correct_version.unwrap(), report.seed).unwrap();
+        let twin = stormglass_explore::audited(&*kept.correct_version.unwrap(), report.seed).unwrap();
         assert!(twin.verdict.is_ok(), "{scenario}: without the bug {}", twin.verdict);
     }
 }

@@ -1,7 +1,7 @@
 //! Runs the command in this process.
 
 use stormglass::App;
-use stormglass::cli::exit::ExitStatus;
+use stormglass_cli::exit::ExitStatus;
 use stormglass_scenarios::{library, registry};
 
 /// Returns the output and the exit status of the command, or its error message.

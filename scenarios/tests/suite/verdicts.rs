@@ -1,7 +1,7 @@
 //! Scenarios with real magnitudes that once got a wrong verdict or a wrong number. The files are in `snapshots/inputs`.
 
 use serde_json::Value;
-use stormglass::cli::exit::ExitStatus;
+use stormglass_cli::exit::ExitStatus;
 
 use crate::support::stormglass;
 

@@ -2,11 +2,11 @@
 
 use serde::{Deserialize, Serialize};
 use stormglass::core::op::kv::{KvOp, KvRet};
-use stormglass::explore::Subject;
-use stormglass::files::Source;
 use stormglass::plan::engine::Tracing;
 use stormglass::prelude::*;
 use stormglass::{Upgrade, linearizable_kv};
+use stormglass_explore::Subject;
+use stormglass_files::Source;
 use stormglass_storage::volume::OnVolume;
 
 /// Its clients give up every request, and report that. Its monitor forbids it.

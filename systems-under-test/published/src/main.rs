@@ -20,7 +20,7 @@ fn main() -> ExitCode {
     if arguments.next().as_deref() != Some("table") {
         return app.main();
     }
-    stormglass::cli::start_watchdog();
+    stormglass_cli::start_watchdog();
     table::print(&app, &arguments.collect::<Vec<_>>(), &mut io::stdout()).unwrap_or_else(|error| {
         // If the output is closed, the exit code still reports the error.
         drop(writeln!(io::stderr(), "error: {error}"));

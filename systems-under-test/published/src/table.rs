@@ -8,12 +8,12 @@ use std::process::ExitCode;
 use cpu_time::ProcessTime;
 use serde::Deserialize;
 use stormglass::App;
-use stormglass::cli::library::Loaded;
-use stormglass::cli::minimizing::minimize_failure;
-use stormglass::explore::Sweep;
-use stormglass::explore::shrink::{Effort, Size};
 use stormglass::plan::scenario::Expect;
-use stormglass::report::Tally;
+use stormglass_cli::library::Loaded;
+use stormglass_cli::minimizing::minimize_failure;
+use stormglass_explore::Sweep;
+use stormglass_explore::shrink::{Effort, Size};
+use stormglass_report::Tally;
 
 const FINDINGS: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/findings.toml");
 /// The minimized plans are saved here, for `replay`.

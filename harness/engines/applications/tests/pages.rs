@@ -6,14 +6,14 @@ use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
 
 use serde::{Deserialize, Serialize};
 use stormglass::core::milestone::{Milestone, MilestoneKind};
-use stormglass::explore::Case;
-use stormglass::explore::blame::{Blame, ForkMode, Forks};
-use stormglass::explore::incident::Messages;
-use stormglass::explore::shrink::{Effort, Options};
 use stormglass::plan::engine::Tracing;
 use stormglass::prelude::*;
-use stormglass::report::{Failure, Page, incident_page};
 use stormglass::{App, Library, Registry, SystemUnderTest};
+use stormglass_explore::Case;
+use stormglass_explore::blame::{Blame, ForkMode, Forks};
+use stormglass_explore::incident::Messages;
+use stormglass_explore::shrink::{Effort, Options};
+use stormglass_report::{Failure, Page, incident_page};
 use stormglass_turmoil::prelude::*;
 
 /// Counts every 10 ms. It rolls a die at 3, and panics at 5 if that has shown 0. It also panics if it restarts.
@@ -161,7 +161,7 @@ fn states_that_change_the_run_are_left_out() {
 
 #[test]
 fn a_failure_that_does_not_repeat_is_no_pass() {
-    let report = stormglass::explore::audited(&*case(FICKLE, &[]), Seed(1)).unwrap();
+    let report = stormglass_explore::audited(&*case(FICKLE, &[]), Seed(1)).unwrap();
     assert_eq!(report.verdict.check(), "determinism");
 }
 

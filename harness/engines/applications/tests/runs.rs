@@ -2,14 +2,14 @@
 #![allow(clippy::unwrap_used, reason = "tests")]
 
 use stormglass::core::trace::Kind;
-use stormglass::explore::Case;
-use stormglass::explore::incident::Messages;
 use stormglass::plan::engine::Tracing;
 use stormglass::plan::nemesis::{Nemesis, Profile};
 use stormglass::plan::scenario::Phases;
 use stormglass::plan::workload::Kv;
 use stormglass::prelude::*;
 use stormglass::{Registry, Scenario};
+use stormglass_explore::Case;
+use stormglass_explore::incident::Messages;
 
 fn case(system: &str, profile: Profile) -> Box<dyn Case> {
     let ms = Duration::from_millis;

@@ -21,7 +21,7 @@ mod tasks;
 mod stumbling;
 mod warnings;
 
-use stormglass::threads::panics::catch_quietly;
+use stormglass_threads::panics::catch_quietly;
 
 /// All tests use one type, so the kernel is compiled once.
 type Sim = stormglass::Sim<u64>;
@@ -38,7 +38,7 @@ async fn add_one(cx: Context) {
 fn failure(sim: Sim) -> String {
     let panic =
         std::panic::catch_unwind(std::panic::AssertUnwindSafe(|| sim.run())).expect_err("the test passed");
-    stormglass::threads::panics::message(&*panic).to_owned()
+    stormglass_threads::panics::message(&*panic).to_owned()
 }
 
 #[track_caller]

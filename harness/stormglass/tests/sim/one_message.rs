@@ -33,5 +33,5 @@ fn only_the_named_variant_is_lost() {
         it.seeds(1).fault(TimedFault::at(Duration::from_secs(2)).inject(writes))
     });
     let panic = std::panic::catch_unwind(std::panic::AssertUnwindSafe(|| sim.run())).unwrap_err();
-    assert_contains(stormglass::threads::panics::message(&*panic), &["VIOLATED", "a write is lost"]);
+    assert_contains(stormglass_threads::panics::message(&*panic), &["VIOLATED", "a write is lost"]);
 }

@@ -224,7 +224,7 @@ fn threads_and_processes_are_refused_unless_allowed() {
     let message = failure(doing(thread));
     assert!(
         message.contains("n2")
-            && message.contains(stormglass::threads::REFUSED)
+            && message.contains(stormglass_threads::REFUSED)
             && !message.contains("shrunk"),
         "{message}"
     );

@@ -13,10 +13,10 @@ use std::sync::Mutex;
 use std::time::Duration;
 
 use libtest_mimic::{Arguments, Trial};
-use stormglass::explore::watchdog;
 use stormglass::plan::workload::Kv;
 use stormglass::threads::Patience;
 use stormglass::{App, Library, Scenario, testing};
+use stormglass_explore::watchdog;
 use tempfile::TempDir;
 
 const MODE: &str = "STORMGLASS_UNRULY";

@@ -26,9 +26,9 @@ fn run() -> Result<ExitCode, Box<dyn Error>> {
     let arguments: Vec<String> = std::env::args().skip(1).collect();
     let seeds = match &arguments[..] {
         [table] if table == "table" => None,
-        [table, seeds] if table == "table" => Some(stormglass::cli::args::seeds(seeds)?),
+        [table, seeds] if table == "table" => Some(stormglass_cli::args::seeds(seeds)?),
         _ => return Ok(app.main()),
     };
-    stormglass::cli::start_watchdog();
+    stormglass_cli::start_watchdog();
     table::print(&app, seeds.as_ref(), &mut io::stdout())
 }

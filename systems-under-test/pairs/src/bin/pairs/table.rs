@@ -6,9 +6,9 @@ use std::ops::{ControlFlow, Range};
 use std::process::ExitCode;
 
 use stormglass::App;
-use stormglass::explore::Sweep;
-use stormglass::report::Tally;
+use stormglass_explore::Sweep;
 use stormglass_pairs::{MACHINES, PROTOCOLS};
+use stormglass_report::Tally;
 
 /// Prints each row as soon as its sweeps have ended.
 pub(crate) fn print(
