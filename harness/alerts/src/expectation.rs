@@ -203,7 +203,7 @@ mod tests {
             resolves: Vec::new(),
             quiet: Vec::new(),
         };
-        let mut alerts = Alerts::from(alerts);
+        let mut alerts = alerts;
         alerts.fires = fires;
         let incidents = crashes.iter().map(|&(at, until)| {
             let targets = vec![vec![("instance", "n1".to_owned())]];

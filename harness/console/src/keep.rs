@@ -162,7 +162,7 @@ impl Keeping<'_> {
         }
         let passes = || {
             let verdict = &report.verdict;
-            let is_known = !Checked::in_run(&report).known_shown().is_empty();
+            let is_known = !Checked::in_run(report).known_shown().is_empty();
             let known = if is_known {
                 "; `--set known=[]` makes its known failure count"
             } else if !report.beyond_promise.is_empty() {

@@ -49,7 +49,7 @@ fn plans_under(folder: &Path, files: &mut Vec<PathBuf>) -> std::io::Result<()> {
 /// A warning for each check that excused all cases of a kept plan, which happens if the recovery time now outlasts the plan. A plan runs
 /// only the check that failed, so a dead system gets one too. So does a fault that the code no longer meets, such as a crash at a renamed point.
 pub(crate) fn unchecked(report: &Report) -> Vec<String> {
-    let checked = Checked::in_run(&report);
+    let checked = Checked::in_run(report);
     let (idle, excused) = (checked.idle(), checked.all_excused());
     let is_dead = report.invoked > 0 && report.succeeded == 0 && !idle.is_empty();
     let dead =

@@ -19,11 +19,13 @@ mod rewriting;
 mod storms;
 mod mutation;
 mod tuning;
-mod testing;
+mod tested;
 mod searching;
+mod testing;
 mod making;
 
 pub use evidence::Evidence;
 pub use file::{KeptFile, Origin};
 pub use making::{Renewed, Tuning, Written};
-pub use testing::{FailedRun, Kept, Tested};
+pub use tested::{FailedRun, Tested};
+pub use testing::Kept;

@@ -20,7 +20,7 @@ pub mod traces;
 
 use stormglass_story::distributions;
 pub use stormglass_story::{
-    availability, blame, coverage, failure, figures, needs, page, reach, result, totals,
+    availability, blame, claims, coverage, failure, figures, needs, page, reach, result, totals,
 };
 
 pub use availability::availability_page;

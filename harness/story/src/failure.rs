@@ -86,7 +86,7 @@ pub fn failure_page(failure: &Failure<'_>) -> String {
         let of = if seeds > 1 { format!(" (of {seeds} seeds run)") } else { String::new() };
         format!("{word:<9} {}   seed {seed}{of}   {check}{subject}\n", scenario.name)
     };
-    let checked = Checked::in_run(&report);
+    let checked = Checked::in_run(report);
     let known = checked.known_shown();
     let beyond = needs::beyond_in(report);
     let names = &shown.host_names;
@@ -100,7 +100,7 @@ pub fn failure_page(failure: &Failure<'_>) -> String {
             indent(&mut page, "`--set known=[]` shows the story");
         }
         Verdict::Ok => {
-            let checked = Checked::in_run(&shown);
+            let checked = Checked::in_run(shown);
             let idle = checked.idle();
             let all = if scenario.checks.is_some() { "every check that is turned on" } else { "every check" };
             let passed = if idle.is_empty() { all } else { "each check that judged something" };

@@ -27,20 +27,20 @@ fn blamed_until(name: &str, jobs: usize, stop: &AtomicBool) -> Blame {
     case.blame(Seed(0), report.verdict.check(), &forks).unwrap().unwrap()
 }
 
-/// Before the decisive event, fewer than half of the runs with other random choices fail. After it, more than 95 %
-/// fail. Both hold at a confidence of 95 %. Every remaining fault is needed. The decisive event matches the description
-/// of the planted bug.
+/// After the decisive event, more than 95 % of the runs with other random choices fail, and at the start fewer than half do. Both hold at a confidence
+/// of 95 %. Unless the failure becomes likely in several steps, fewer than half fail just before the event too. Every remaining fault is needed.
+/// The decisive event matches the description of the planted bug.
 #[test]
 fn the_decisive_event_is_named_and_every_fault_is_needed() {
     let cases = [
-        // A deposed leader that still trusts its lease gets a read.
-        ("raft.bug-lease-on-wall-clock-15", "c0 → n2  Request sequence 4, op read 0"),
-        // The leader is cut off, but clients still reach it.
-        ("raft.bug-read-local-leader-96", "fault isolate begins on n2 (leader)"),
+        // A deposed leader that still trusts its lease can be reached again.
+        ("raft.bug-lease-on-wall-clock-15", "fault isolate ends"),
+        // A client that has waited in vain asks the leader that is cut off.
+        ("raft.bug-read-local-leader-96", "c1  attempt timer fired"),
         // A write is executed and its reply is lost, so the client will repeat it.
-        ("raft.bug-no-dedupe-0", "n1  committed index 2"),
+        ("raft.bug-no-dedupe-0", "fault loss begins on n1"),
         // A client dies while it waits.
-        ("lock.bug-dead-waiter-2", "fault client-death begins on c0"),
+        ("lock.bug-dead-waiter-2", "fault client-death begins on c1"),
         // The leader restarts while a client has a session.
         ("lock.bug-no-grace-0", "fault crash-at-point begins on n2"),
         // The coordinator decides the commit that it forgets after the first acknowledgement.
@@ -49,16 +49,19 @@ fn the_decisive_event_is_named_and_every_fault_is_needed() {
         ("two-phase-commit.bug-ambiguous-retry-0", "decision commit"),
         // The controller restarts after it has begun an epoch.
         ("failover.bug-epoch-volatile-2", "n1  starts"),
-        // The balancer pauses after a server has gone down.
-        ("balancing.bug-trust-after-pause-13", "fault pause begins on n1"),
+        // The balancer sends to a server that has been down since before its pause.
+        ("balancing.bug-trust-after-pause-13", "n1  sent to n2"),
         // The old primary has resumed, does not know about the new one, and gets a write.
         ("replication.bug-old-primary-writes-2", "c0  invokes write 0 ← 1"),
     ];
+    let gradual = ["lease-on-wall-clock", "read-local-leader", "dead-waiter", "trust-after-pause"];
     for (name, event) in cases {
         let Blame { moment, faults, curve, unfinished, .. } = blamed(name, 2);
         let decided = moment.decided().unwrap_or_else(|| panic!("{name}: {moment:?}"));
         assert!(decided.what.iter().any(|what| what.contains(event)), "{name}: {:?}", decided.what);
-        assert!(decided.after.is_certain() && decided.before.unwrap().is_open(), "{name}: {decided:?}");
+        let before = decided.before.unwrap();
+        assert!(decided.after.is_certain() && !before.is_certain(), "{name}: {decided:?}");
+        assert!(before.is_open() || gradual.iter().any(|it| name.contains(it)), "{name}: {decided:?}");
         assert!(curve[0].is_open() && curve.last().unwrap().is_certain(), "{name}: {curve:?}");
         assert_eq!(unfinished, Vec::<String>::new(), "{name}");
         for fault in faults {

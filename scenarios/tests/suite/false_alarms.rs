@@ -16,7 +16,7 @@ use crate::support::stormglass;
 /// Replays a plan of 8 s on two nodes, in which every message and every sync takes a millisecond. It must pass. Returns the trace.
 fn passing_trace(system: &str, seed: u64, rest: &str) -> String {
     let plan = format!(
-        r#"format = 2
+        r#"format = 4
 scenario = "{system}/edge"
 system = "{system}"
 seed = {seed}

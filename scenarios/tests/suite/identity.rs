@@ -71,15 +71,17 @@ fn a_hunt_has_a_cause_for_each_assertion() {
     let folder = folder_with(TWO);
     let [file, output] = ["two.toml", "hunt"].map(|name| folder.path().join(name).display().to_string());
     let hunt = |_| {
-        stormglass(&["hunt", &file, "--for", "200ms", "--jobs", "1", "--output", &output]).unwrap();
-        serde_json::from_str::<Value>(&read(&output, "hunt.json")).unwrap()
+        let (text, _) =
+            stormglass(&["hunt", &file, "--for", "200ms", "--jobs", "1", "--output", &output]).unwrap();
+        (text, serde_json::from_str::<Value>(&read(&output, "hunt.json")).unwrap())
     };
     // Each part runs at least one seed.
-    let record = (0..6).map(hunt).find(|record| record["next-seed"].as_u64() >= Some(6)).unwrap();
+    let (text, record) =
+        (0..6).map(hunt).find(|(_, record)| record["next-seed"].as_u64() >= Some(6)).unwrap();
     let causes = record["causes"].as_array().unwrap();
-    let count =
-        |word| causes.iter().filter(|it| it["first"]["symptom"].as_str().unwrap().contains(word)).count();
-    assert_eq!((causes.len(), count("s3"), count("ext4")), (2, 1, 1), "{record}");
+    let listed = |line: &&str| line.starts_with("1. ") || line.starts_with("2. ");
+    let count = |word| text.lines().filter(listed).filter(|line| line.contains(word)).count();
+    assert_eq!((causes.len(), count("s3"), count("ext4")), (2, 1, 1), "{text}");
 }
 
 #[test]

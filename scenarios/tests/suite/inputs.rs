@@ -207,10 +207,11 @@ fn refuse_endless_history(limits: &[u32]) {
     }
 }
 
+/// They are undecided, because they are of an older model and have no scenario.
 #[test]
 fn plans_with_former_names_open() {
-    assert_result("stormglass replay older-check.toml", 0, "was replaced by `held-by-the-living`");
-    assert_result("stormglass replay older-bug.toml", 0, "`token-volatile` was removed");
+    assert_result("stormglass replay older-check.toml", 3, "was replaced by `held-by-the-living`");
+    assert_result("stormglass replay older-bug.toml", 3, "`token-volatile` was removed");
 }
 
 #[test]

@@ -189,7 +189,7 @@ fn an_older_file_gets_nearby_runs_and_is_upgraded() {
     for input in ["raft-ends-too-soon.toml", "raft-other-heartbeat.toml"] {
         let (folder, text) = (tempdir().unwrap(), read(INPUTS, input));
         write(&folder, KEPT, &text);
-        run(&folder, &format!("replay {KEPT}"), 0);
+        shows(&folder, &format!("replay {KEPT}"), 1, &["Its exact run passes, but nearby run"]);
         shows(&folder, "run --kept", 1, &["but nearby run"]);
         shows(&folder, "keep --renew", 0, &["renewed", "measured it failed"]);
         shows(&folder, &format!("replay {KEPT}"), 1, &["this is the recorded digest"]);

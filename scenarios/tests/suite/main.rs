@@ -49,6 +49,7 @@ mod installed;
 #[cfg(all(target_os = "linux", target_arch = "x86_64"))]
 mod json_fields;
 mod keeping;
+mod older_models;
 #[cfg(all(target_os = "linux", target_arch = "x86_64"))]
 mod kept_failures;
 #[cfg(all(target_os = "linux", target_arch = "x86_64"))]

@@ -1,6 +1,7 @@
 //! Plans on which storms found defects of correct systems, or of their checks.
 
 use stormglass_cli::exit::ExitStatus;
+use stormglass_files::migrate::in_present_format;
 
 use crate::support::stormglass;
 
@@ -8,13 +9,9 @@ fn passes(plan: &str) {
     replay(plan, ExitStatus::Ok);
 }
 
+/// Makes only the exact run, which `replay` does for a plan in the present format.
 fn replay(plan: &str, expected: ExitStatus) -> String {
-    let folder = tempfile::tempdir().unwrap();
-    let file = folder.path().join("plan.toml");
-    std::fs::write(&file, plan).unwrap();
-    let (text, status) = stormglass(&["replay", file.to_str().unwrap()]).unwrap();
-    assert_eq!(status, expected, "{text}");
-    text
+    crate::bounds::written("replay FILE", &in_present_format(plan).unwrap(), expected)
 }
 
 fn replays(storm: &str, seed: &str) {
@@ -322,7 +319,7 @@ fn a_request_has_not_waited_before_the_start_of_its_balancer() {
 #[test]
 fn a_repeated_write_that_is_lost_again_counts_as_itself() {
     let plan = include_str!("../../../snapshots/mended/lost-twice.plan");
-    let text = crate::bounds::written("replay FILE", plan, ExitStatus::Ok);
+    let text = replay(plan, ExitStatus::Ok);
     crate::verdicts::assert_has(&text, &["lost writes 6 "]);
 }
 

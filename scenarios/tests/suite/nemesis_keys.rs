@@ -108,7 +108,7 @@ fn timers_that_no_shape_follows_get_a_warning() {
         let mut scenario = library.load("raft/storm", &registry).unwrap().scenario;
         let nemesis = scenario.nemesis.as_mut().unwrap();
         (nemesis.timers, nemesis.shapes) = (Some(vec![Duration::from_millis(200)]), Some(shapes.to_vec()));
-        let case = registry.get("raft").unwrap().case(&scenario.into()).unwrap();
+        let case = registry.get("raft").unwrap().case(&scenario).unwrap();
         case.warnings().iter().any(|warning| warning.contains("follow no timers"))
     };
     assert!(warns(&[Shape::Spread]) && !warns(&[Shape::Spread, Shape::Dense]));
@@ -121,7 +121,7 @@ fn a_profile_beside_a_list_of_kinds_gets_a_warning() {
         let mut scenario = library.load("lock/storm", &registry).unwrap().scenario;
         let nemesis = scenario.nemesis.as_mut().unwrap();
         (nemesis.profile, nemesis.faults, nemesis.except) = (Profile::Network, faults, Vec::new());
-        let case = registry.get("lock").unwrap().case(&scenario.into()).unwrap();
+        let case = registry.get("lock").unwrap().case(&scenario).unwrap();
         case.warnings().iter().any(|warning| warning.contains("the profile `network` has no effect"))
     };
     assert!(warns(Some(vec![Kind::Crash])) && !warns(None));

@@ -21,20 +21,11 @@ use toml::{Table, Value};
 
 use crate::support::stormglass;
 
-/// The plans that no longer show their violation, because the tested system changed.
+/// The plans whose violation no run shows any more, because the tested system changed.
 const OUTDATED: &[(&str, &str)] = &[
-    ("32b6899/plans/failover-bug-epoch-volatile-2.toml", BEFORE_ELECTION),
-    ("32b6899/plans/lock-bug-dead-waiter-2.toml", OTHER_PROTOCOL),
-    ("32b6899/plans/lock-bug-no-grace-0.toml", BEFORE_ELECTION),
-    ("32b6899/plans/lock-bug-release-unowned-0.toml", OTHER_PROTOCOL),
+    ("32b6899/plans/lock-bug-no-grace-0.toml", "the bug now violates another check"),
     ("32b6899/plans/lock-bug-token-volatile-0.toml", "the bug was removed with the counter of tokens"),
-    ("32b6899/plans/raft-bug-read-local-leader-40.toml", OTHER_DRAWS),
-    ("32b6899/plans/raft-bug-vote-not-durable-13.toml", OTHER_DRAWS),
 ];
-const BEFORE_ELECTION: &str = "the system runs on Raft, and the fault ends before the first election";
-const OTHER_PROTOCOL: &str = "the lock service runs on Raft, with other messages at other times";
-const OTHER_DRAWS: &str =
-    "a server syncs twice at its start instead of three times, which changes all later random draws";
 
 /// The systems of the other workspaces, which this program does not contain.
 const OTHER_SYSTEMS: &[&str] = &[
@@ -131,10 +122,10 @@ fn every_released_plan_gives_its_recorded_result() {
     }
     let wrong: Vec<String> = plans.iter().filter_map(|file| kept::judge(&app, file).err()).collect();
     assert!(wrong.is_empty(), "{}", wrong.join("\n"));
-    // A nearby run must not stand in for the plan itself.
-    for file in &plans {
-        let (page, _) = stormglass(&["replay", file.to_str().unwrap()]).unwrap();
-        assert!(!page.contains("NOT AS EXPECTED"), "{page}");
+    // `replay` finds the same violations.
+    for file in plans.iter().filter(|file| fs::read_to_string(file).unwrap().contains("violated-by")) {
+        let (page, status) = stormglass(&["replay", file.to_str().unwrap()]).unwrap();
+        assert_eq!(status, ExitStatus::Violated, "{page}");
     }
 }
 
@@ -146,11 +137,8 @@ fn outdated_plans_open_and_say_that_their_violation_is_missing() {
         let (page, status) = stormglass(&["replay", file.to_str().unwrap()]).unwrap();
         assert!(page.contains("This plan no longer shows what it expects"), "{reason}, but:\n{page}");
         assert_ne!(status, ExitStatus::Ok, "{page}");
-        // Nearby runs find a failure that has only lost its draws.
-        match kept::judge(&app, &file) {
-            Ok(()) => assert_eq!(*reason, OTHER_DRAWS),
-            Err(page) => assert!(*reason != OTHER_DRAWS && page.contains("This plan no longer"), "{page}"),
-        }
+        let page = kept::judge(&app, &file).unwrap_err();
+        assert!(page.contains("This plan no longer"), "{page}");
     }
 }
 

@@ -62,12 +62,11 @@ fn different_results_for_the_same_seeds_fail_the_report_of_a_fleet() {
 #[test]
 fn a_kept_plan_in_a_subfolder_is_reported_with_its_seed_and_bug() {
     let folder = folder_with("");
-    let outdated =
-        include_str!("../../../snapshots/releases/32b6899/plans/failover-bug-epoch-volatile-2.toml");
+    let outdated = include_str!("../../../snapshots/releases/32b6899/plans/lock-bug-token-volatile-0.toml");
     write(&folder, "snapshots/regressions/old/reads.toml", outdated);
     assert_every_format_fails(&folder, "run", "kept/old/reads", "1 kept plan");
     let report = run(&folder, "run --format json", 1);
-    assert!(report.contains("\"seed\":2") && report.contains("\"bug\":\"epoch-volatile\""), "{report}");
+    assert!(report.contains("\"seed\":0") && report.contains("\"bug\":\"token-volatile\""), "{report}");
 }
 
 #[test]

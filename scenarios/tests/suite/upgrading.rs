@@ -20,7 +20,8 @@ fn plans_with_former_names_open_with_a_warning() {
         ("older-bug.toml", "the bug `token-volatile` was removed"),
     ] {
         let (code, _, errors) = stormglass(&["replay", &format!("../snapshots/older_plans/{file}")]);
-        assert!(code == 0 && errors.contains(&format!("{file}: {warning}")), "{code}: {errors}");
+        // These plans are of an older model, and have no scenario.
+        assert!(code == 3 && errors.contains(&format!("{file}: {warning}")), "{code}: {errors}");
     }
 }
 

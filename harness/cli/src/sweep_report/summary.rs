@@ -5,8 +5,8 @@ use std::path::Path;
 use std::time::Duration;
 
 use stormglass_core::sorted::SortedMap;
-use stormglass_explore::evidence::NO_REQUEST;
 use stormglass_plan::scenario::Scenario;
+use stormglass_report::claims::NO_REQUEST;
 use stormglass_report::table::long_time;
 use stormglass_report::{Outcome, results_table};
 

@@ -168,7 +168,8 @@ impl Keeper<'_> {
         let summary = match if digest.is_some() { Tested::Exact } else { kept.test() } {
             Tested::Variant(run) => Summary::Fails(run),
             Tested::Passed(_) | Tested::Undecided(_) if !expect.is_ok() => {
-                return Err(in_file(Problem::new("", "no run of it shows the violation that it expects")));
+                let lost = || in_file(Problem::new("", "no run of it shows the violation that it expects"));
+                Summary::Fails(kept.seed_with_its_bug().ok_or_else(lost)?)
             }
             Tested::Passed(evidence)
                 if evidence.stale.is_none() && self.origin.is_none() && !kept.is_older =>

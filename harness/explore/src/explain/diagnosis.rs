@@ -42,7 +42,7 @@ pub(crate) fn add(trial: &Trial, report: &mut Report, can_list: bool) {
         let named = trial.host_names().verdict(verdict);
         let named = named.violation().filter(|_| accused(violation).len() == 1);
         let needs = needs_of(verdict).hazards;
-        let entry = |target| known_entry::text(named.unwrap_or(violation), &details, &needs, target);
+        let entry = |target| known_entry::text(named.unwrap_or(violation), details, &needs, target);
         if !diagnosis.known.contains(&entry(Target::Scenario)) {
             diagnosis.known.push(entry(Target::Scenario));
             diagnosis.translated.extend((target != Target::Scenario).then(|| entry(target)));

@@ -237,7 +237,7 @@ impl Minimizing<'_> {
     /// Saves the best plan so far. It lacks the list of the real files that it reads, because that takes a run.
     fn save(&self, plan: &Plan) {
         if let Some(save) = self.save
-            && let Ok(file) = stormglass_files::to_toml(&plan.clone().into())
+            && let Ok(file) = stormglass_files::to_toml(plan)
         {
             save(&file);
         }

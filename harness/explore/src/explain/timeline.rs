@@ -196,7 +196,7 @@ pub fn milestones(trace: &Trace, plan: &Plan, faults: &[InjectedFault], phrases:
         let text = match record.kind {
             Kind::Fault => {
                 shown.clear();
-                format!("fault {}", fault::words(&record, plan, faults, &HostNames::default()))
+                format!("fault {}", fault::words(record, plan, faults, &HostNames::default()))
             }
             Kind::Event => {
                 let event = wording::event(&record.text);

@@ -14,7 +14,8 @@ use super::form::Form;
 use super::ground::{Freedom, Ground};
 use super::mutation::Mutator;
 use super::runner::{Outcome, Runner};
-use super::testing::{FailedRun, Kept};
+use super::tested::FailedRun;
+use super::testing::Kept;
 use super::tuning::{BOOTS, Sample, Tuner, measured};
 use super::{rewriting, settings, storms};
 use crate::explain::shrink::Effort;
@@ -90,7 +91,7 @@ impl Kept {
         let mut run = observe(&mut runner);
         let (seed, fails) = (work_of_seed(&mut runner, &run), run.symptom.is_some());
         let mut tuner = Tuner { runner, symptom: run.symptom.take(), seed, runs: 0, watch: tuning.watch };
-        let (mutator, is_safe) = (Mutator::new(ground), fails || self.nearby_of_plan().is_some());
+        let (mutator, is_safe) = (Mutator::new(ground), fails || ground.nearby_of_plan().is_some());
         let mut file = KeptFile {
             digest: tuning.digest.map(|it| it.to_string()),
             origin: tuning.origin.clone().filter(|_| ground.scenario.is_some()),

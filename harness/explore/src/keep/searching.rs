@@ -1,5 +1,7 @@
 //! Looks for a failure whose file has no forms, or was made on an older model: near its plan, and then in seeds of its scenario.
 
+use stormglass_core::random::Seed;
+use stormglass_plan::engine::Tracing;
 use stormglass_plan::plan::Plan;
 
 use super::drawing::{Variant, checked};
@@ -8,7 +10,7 @@ use super::form::Form;
 use super::ground::Ground;
 use super::runner::Runner;
 use super::situation::{Facts, planned};
-use super::testing::{FailedRun, Kept, Tested, needs_its_bug};
+use super::tested::{FailedRun, Tested, needs_its_bug};
 use crate::prepare::Trial;
 
 /// How long a search goes on. A costly system gets only the fewest runs.
@@ -22,39 +24,45 @@ struct Budget {
 const NEARBY: Budget = Budget { fewest: 6, most: 200, work: 500_000 };
 const SEEDS: Budget = Budget { fewest: 12, most: 2_000, work: 10_000_000 };
 
-impl Kept {
+impl Ground {
     /// The nearby form of a file with only a plan. Its minimizer may have removed written faults, and only the scenario can tell.
-    pub(super) fn nearby_of_plan(&self) -> Option<(&Ground, Form)> {
-        let ground = self.ground.as_ref()?;
-        if ground.plan().bug.is_some() {
-            return Some((ground, ground.with_slack(Form::of(ground.plan()))));
+    pub(super) fn nearby_of_plan(&self) -> Option<Form> {
+        if self.plan().bug.is_some() {
+            return Some(self.with_slack(Form::of(self.plan())));
         }
-        let is_safe =
-            ground.scenario.is_some() || !ground.exact.is_assertion(&ground.check) && !ground.needs_time();
-        Some((ground, ground.nearby().filter(|_| is_safe)?))
+        let is_safe = self.scenario.is_some() || !self.exact.is_assertion(&self.check) && !self.needs_time();
+        self.nearby().filter(|_| is_safe)
     }
 
-    pub(super) fn test_nearby(&self) -> Tested {
-        let (mut runs, mut counts) =
-            (Vec::new(), "its plan passes, and nearby runs could accuse correct code".to_owned());
-        if let Some((ground, form)) = self.nearby_of_plan() {
-            match search(ground, FormName::Nearby, &NEARBY, &|number| nearby(ground, &form, number)) {
-                Ok(facts) => runs = facts,
-                Err(failed) => return Tested::Variant(failed),
-            }
-            counts = format!("its plan and {} nearby runs pass", runs.len());
+    pub(super) fn seed_with_its_bug(&self) -> Option<FailedRun> {
+        let scenario = self.scenario.as_ref().filter(|_| self.plan().bug.is_some())?;
+        (0..if self.is_costly() { SEEDS.fewest } else { SEEDS.most })
+            .map_while(|seed| {
+                let trial = scenario.draw(&scenario.source, Seed(seed)).ok()?;
+                (trial.plan.bug == self.plan().bug).then(|| FailedRun::new(trial, FormName::Seeds, seed))
+            })
+            .find(|it| {
+                it.case.run(Seed(0), Tracing::Off).is_ok_and(|report| report.verdict.violation().is_some())
+            })
+    }
+}
+
+/// The result of the nearby runs of a file with only a plan.
+pub(super) fn test_nearby(ground: Option<&Ground>, is_older: bool) -> Tested {
+    let (mut runs, mut counts) =
+        (Vec::new(), "its plan passes, and nearby runs could accuse correct code".to_owned());
+    if let Some((ground, form)) = ground.zip(ground.and_then(Ground::nearby_of_plan)) {
+        match search(ground, FormName::Nearby, &NEARBY, &|number| nearby(ground, &form, number)) {
+            Ok(facts) => runs = facts,
+            Err(failed) => return Tested::Variant(failed),
         }
-        match self
-            .ground
-            .as_ref()
-            .filter(|_| self.is_older)
-            .and_then(|ground| missing_situation(ground, runs))
-        {
-            Some(why) => Tested::Undecided(Evidence { counts, stale: Some(why) }),
-            None => {
-                let stale = Some("the file has only an exact plan, which any edit can disarm".to_owned());
-                Tested::Passed(Evidence { counts, stale })
-            }
+        counts = format!("its plan and {} nearby runs pass", runs.len());
+    }
+    match ground.filter(|_| is_older).and_then(|ground| missing_situation(ground, runs)) {
+        Some(why) => Tested::Undecided(Evidence { counts, stale: Some(why) }),
+        None => {
+            let stale = Some("the file has only an exact plan, which any edit can disarm".to_owned());
+            Tested::Passed(Evidence { counts, stale })
         }
     }
 }

@@ -1,22 +1,21 @@
 //! Opens a kept failure, and runs its forms until one fails.
 
-use std::sync::Arc;
-
 use stormglass_core::numbered::sort_by_number;
 use stormglass_core::random::Seed;
 use stormglass_files::{Diagnostics, Source};
 use stormglass_plan::problem::Problem;
 
 use super::drawing::Variant;
-use super::evidence::{Evidence, FormName};
+use super::evidence::Evidence;
 use super::file::{KeptFile, inside};
 use super::ground::{Freedom, Ground};
 use super::runner::Runner;
 use super::situation::{Fact, Facts};
+use super::tested::{FailedRun, Tested, needs_its_bug};
 use super::{searching, settings};
 use crate::case::Case;
 use crate::names::PANIC;
-use crate::prepare::{PlanSource, Prepared, Saved, Trial};
+use crate::prepare::{PlanSource, Prepared, Saved};
 use crate::run::panics::catch_panic;
 use crate::subject::{Regression, Subject};
 
@@ -39,26 +38,6 @@ pub struct Kept {
     pub is_older: bool,
     /// `None` if the plan is not that of a system under test, or names no single check.
     pub(super) ground: Option<Ground>,
-}
-
-/// The result of the runs of a kept failure.
-pub enum Tested {
-    /// The exact plan fails, or no run can be decided.
-    Exact,
-    /// Another one does.
-    Variant(FailedRun),
-    /// None does.
-    Passed(Evidence),
-    /// None does, but the plan is of an older model, and the runs have not tested what it was kept for.
-    Undecided(Evidence),
-}
-
-/// A failing run of a form.
-pub struct FailedRun {
-    /// Its plan.
-    pub case: Box<dyn Case>,
-    /// Which run it is: `run 3 of its narrow storm`.
-    pub name: String,
 }
 
 impl Kept {
@@ -169,12 +148,18 @@ impl Kept {
     pub fn test(&self) -> Tested {
         let tested = match self.file.as_ref().zip(self.ground.as_ref()) {
             Some((file, ground)) => self.test_forms(file, ground),
-            None => self.test_nearby(),
+            None => searching::test_nearby(self.ground.as_ref(), self.is_older),
         };
         match self.ground.as_ref().filter(|_| self.is_older) {
             Some(ground) => searching::with_seeds(ground, tested),
             None => tested,
         }
+    }
+
+    /// The first seed of its scenario that fails with the same planted bug. A change of the system can move a bug to another check.
+    #[must_use]
+    pub fn seed_with_its_bug(&self) -> Option<FailedRun> {
+        self.ground.as_ref()?.seed_with_its_bug()
     }
 
     fn test_forms(&self, file: &KeptFile, ground: &Ground) -> Tested {
@@ -233,39 +218,6 @@ impl Kept {
     }
 }
 
-impl FailedRun {
-    pub(super) fn new(trial: Trial, form: FormName, run: u64) -> FailedRun {
-        let name = match form {
-            FormName::Nearby => format!("nearby run {}", run + 1),
-            FormName::Points => format!("run {} at its points and roles", run + 1),
-            FormName::Seeds => format!("run {} of its scenario", run + 1),
-            FormName::Storm => format!("run {} of its narrow storm", run + 1),
-        };
-        let Trial { mut setup, system, plan, .. } = trial;
-        setup.promises = Arc::default();
-        let source = PlanSource::Plan(plan);
-        FailedRun {
-            case: Box::new(Prepared {
-                setup,
-                system,
-                source,
-                with_waits: None,
-                recent: Arc::default(),
-                settled: Arc::default(),
-                rounds: Arc::default(),
-                surveyed: None,
-                warnings: Vec::new(),
-            }),
-            name,
-        }
-    }
-}
-
-/// A run that also fails without its planted bug shows something else.
-pub(super) fn needs_its_bug(trial: &Trial, runner: &mut Runner<'_>) -> bool {
-    trial.correct_version().ok().flatten().is_none_or(|correct| runner.run(&correct).symptom.is_none())
-}
-
 /// The exact plan with the present settings. Its own may name a package that is no longer installed, so they are never used.
 fn following(
     source: &Source,
@@ -279,14 +231,14 @@ fn following(
         PlanSource::Scenario(scenario) => settings::follow(&mut plan, scenario, checksums),
         PlanSource::Plan(..) => Vec::new(),
     };
-    let mut saved = Saved::of(subject, plan.clone().into(), warnings.clone());
+    let mut saved = Saved::of(subject, plan.clone(), warnings.clone());
     // A system that defines its own members may have got more of them.
     if saved.is_err()
         && let Ok(drawn) = scenario.draw(&scenario.source, Seed(0))
     {
         (plan.cluster, plan.topology) = (drawn.plan.cluster.clone(), drawn.plan.topology.clone());
         if plan.problems().is_empty()
-            && let Ok(larger) = Saved::of(subject, plan.into(), warnings)
+            && let Ok(larger) = Saved::of(subject, plan, warnings)
         {
             followed.push(CLUSTER.to_owned());
             saved = Ok(larger);

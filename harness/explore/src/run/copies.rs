@@ -92,7 +92,7 @@ impl Copies {
         let (plan, paused) = self.kept.remove(index);
         let next = match with_checks_of(&plan, &trial.plan) {
             Cow::Borrowed(_) => trial.plan.clone(),
-            Cow::Owned(plan) => Arc::new(plan.into()),
+            Cow::Owned(plan) => Arc::new(plan),
         };
         // If it cannot be copied, this run uses it up.
         let mut run = match catch_panic(|| paused.copy()) {

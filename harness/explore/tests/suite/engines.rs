@@ -11,7 +11,6 @@ use stormglass_kernel::Kernel;
 use stormglass_plan::engine::{Engine, Run, Tracing};
 use stormglass_plan::fault::{Fault, Only, Pause, Target};
 use stormglass_plan::kind::Kind;
-use stormglass_plan::nemesis::{Nemesis, Profile};
 use stormglass_plan::plan::Plan;
 use stormglass_plan::scenario::{Expect, Scenario, TimedFault};
 use stormglass_plan::workload::Kv;
@@ -108,20 +107,12 @@ fn a_fault_that_the_engine_cannot_inject_is_rejected() {
     );
 }
 
-/// An engine rejects a written fault of a kind that it lacks, and its storms go without that kind.
+/// The kind of a fault that limits another one is its own.
 #[test]
-fn storms_go_without_the_kinds_that_their_engine_lacks() {
+fn an_engine_can_lack_faults_that_hit_only_some_messages() {
     let only = Only::message("Ask", Fault::loss(Ratio::from_percent(10)));
     let problem = case(Some(only.into())).on("mirror").unwrap().run(Seed(1), Tracing::Off).err().unwrap();
     assert!(problem.to_string().contains("only cannot be injected on mirror"), "{problem}");
-
-    let subject: Box<dyn Subject> = linearizable_kv::<Single>().engine(Mirror::<true>).into();
-    let storm = scenario(None).nemesis(Nemesis { profile: Profile::Network, ..Nemesis::default() });
-    let draws_it = |scenario: Scenario| {
-        let case = subject.case(&scenario).unwrap();
-        (0..40).any(|seed| case.file(Seed(seed)).unwrap().contains("only"))
-    };
-    assert!(draws_it(storm.clone()) && !draws_it(storm.engine("mirror")));
 }
 
 /// The error names an engine that is unknown or not built, and an operation that only the kernel supports.

@@ -28,7 +28,7 @@ fn an_operation_waits_until_its_client_is_free() {
 fn an_operation_waits_for_one_of_another_client_if_the_plan_orders_them() {
     let mut plan = with_operations(2, &[(100, 0, 1), (100, 0, 2), (100, 1, 3)], plan(3, []));
     plan.order.push([plan.operations[1].id, plan.operations[2].id]);
-    let seen = run(&Probe::default(), plan.clone().into());
+    let seen = run(&Probe::default(), plan.clone());
     let [_, first, second] = seen.run.history.operations() else { panic!("there are three") };
     assert_eq!((second.client, second.invoked.at), (ClientId(1), first.completed.unwrap().at));
     plan.order[0].reverse();

@@ -110,8 +110,8 @@ fn at_points(names: &str, faults: &[(&str, &str)], wait: Option<&str>) -> crate:
     plan.waits.extend(wait.map(|trigger| (1, read(trigger))));
     assert_eq!(plan.problems(), []);
     let probe = Probe { leader: Some(NodeId(2)), ..Probe::default() };
-    let seen = run(&probe, plan.clone().into());
-    assert_eq!(run_traced(&probe, plan.into(), Tracing::On).run.digest, seen.run.digest);
+    let seen = run(&probe, plan.clone());
+    assert_eq!(run_traced(&probe, plan, Tracing::On).run.digest, seen.run.digest);
     seen
 }
 
@@ -122,7 +122,7 @@ fn a_fault_ends_at_its_point_or_else_at_its_time() {
         let mut plan = plan(3, faults);
         plan.faults[0].ends_after = Some(toml::from_str(ends_after).unwrap());
         assert_eq!(plan.problems(), []);
-        run(&Probe { leader: Some(NodeId(2)), ..Probe::default() }, plan.into()).run.downs[0].until
+        run(&Probe { leader: Some(NodeId(2)), ..Probe::default() }, plan).run.downs[0].until
     };
     assert_eq!(down_until("event = { kind = 'role-change', name = 'leader', delay = '7ms' }"), Some(ms(407)));
     assert_eq!(down_until("event = { kind = 'role-change', name = 'leader', delay = '2s' }"), Some(ms(900)));

@@ -78,7 +78,7 @@ fn narrow_storms_are_short_and_repeat_few_kinds_of_faults_on_few_nodes() {
     let nodes = |plans: &[Plan]| plans.iter().map(|plan| plan.cluster.nodes().len()).sum::<usize>();
     assert!(nodes(&narrow) * 4 < nodes(&spread) * 3);
     assert!(narrow.iter().all(|plan| plan.timeline.chaos < spread[0].timeline.chaos));
-    for plan in narrow.iter().map(|plan| plan) {
+    for plan in narrow.iter() {
         let kinds = BTreeSet::from_iter(plan.faults.iter().map(|it| it.inject.kind().name()));
         assert!(kinds.iter().filter(|&&kind| kind != "delay").count() <= 2, "{kinds:?}");
     }

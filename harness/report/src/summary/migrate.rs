@@ -113,7 +113,7 @@ impl Summary {
             _ => {
                 *sum +=
                     Effect::deserialize(Value::Object(Map::from_iter([(counter.to_owned(), total.into())])))
-                        .ok()?
+                        .ok()?;
             }
         }
         Some(())

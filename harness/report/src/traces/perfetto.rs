@@ -120,10 +120,10 @@ impl TraceWriter<'_> {
                 let open =
                     self.faults.get_mut(kind).filter(|open| !open.is_empty()).map(|open| open.remove(0));
                 return open
-                    .map_or(Ok(()), |span| self.end("fault", span, &kind, record.at, None, &record.text));
+                    .map_or(Ok(()), |span| self.end("fault", span, kind, record.at, None, &record.text));
             }
             Some(Note::FaultBegins { kind, .. }) => {
-                let span = self.begin("fault", &kind, record.at, None)?;
+                let span = self.begin("fault", kind, record.at, None)?;
                 self.faults.entry(kind.clone()).or_default().push(span);
             }
             _ => {}

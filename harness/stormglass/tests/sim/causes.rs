@@ -50,8 +50,8 @@ fn a_restarted_node_accepts_a_copy_of_an_old_view() {
             "fault pause n2 (leader)",
             "n2  became leader",
             "• c0 ok write 15 ← 111 from n2",
-            "n2  crashed",
-            "n3 → n2  Copy view 3, from 0, entries [(…, write 9 ← 26), (…, write 15 ← 28)]   (sent 702ms earlier)",
+            "fault crash n2 (leader)",
+            "n3 → n2  Copy view 3, from 0, entries [(…, write 9 ← 26), (…, write 15 ← 28)]   (sent 1.35s earlier)",
             "• c1 ok read 15 → 28 from n2",
         ],
     );

@@ -45,7 +45,7 @@ pub(super) fn filled(page: &Page<'_>, data: String) -> Html {
     let shown = failure.minimized.map_or(failure.report, |minimized| &minimized.report);
     let names = &shown.host_names;
     let shown = &Report { verdict: failure.shown_verdict(), ..shown.clone() };
-    let (checked, violation) = (Checked::in_run(&report), shown.verdict.violation());
+    let (checked, violation) = (Checked::in_run(report), shown.verdict.violation());
     let lacks_alerts = failure.scenario.alerts.is_some() && !shown.alerts_checked;
     let (word, summary) = verdict(shown, &checked, lacks_alerts);
     let missing = Tally::of_faults(shown)
@@ -170,7 +170,7 @@ fn facts(failure: &Failure<'_>) -> Html {
         copy(failure.replay)
     );
     let keep = each(failure.keep, |keep| html!("<dt>keep</dt><dd><code>{}</code> {}</dd>", keep, copy(keep)));
-    let known = each(Checked::in_run(&failure.report).known_shown(), |name| {
+    let known = each(Checked::in_run(failure.report).known_shown(), |name| {
         html!("<dt>listed as</dt><dd>{}</dd>", name)
     });
     let shown = failure.minimized.map_or(failure.report, |minimized| &minimized.report);

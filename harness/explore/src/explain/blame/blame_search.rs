@@ -150,7 +150,7 @@ impl<'i> BlameSearch<'i> {
         if self.trace.is_none() || records.iter().any(|record| importance(record) < NOT_SHOWN) {
             records.retain(|record| importance(record) < NOT_SHOWN);
         }
-        records.iter().map(|event| timeline::text(event)).collect()
+        records.iter().map(timeline::text).collect()
     }
 }
 

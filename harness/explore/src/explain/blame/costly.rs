@@ -146,7 +146,7 @@ impl<'b> CostlyBlame<'b> {
         let Some(before) = before else { return Moment::Between(earlier.unwrap_or(self.start), decisive) };
         let mut records: Vec<&Record> = self.notable.iter().filter(|record| record.at == decisive).collect();
         sort_by_key(&mut records, |record| importance(record));
-        let what = records.into_iter().map(|event| timeline::text(event)).collect();
+        let what = records.into_iter().map(timeline::text).collect();
         Moment::Decided(Decided { mode: self.mode(), after, before, what })
     }
 

@@ -106,7 +106,7 @@ pub struct Smallest {
 #[expect(clippy::needless_pass_by_value, reason = "the signature is released")]
 pub fn shrink(trial: &dyn Trial, plan: Plan, options: &Options<'_>) -> Option<Smallest> {
     shrink_open(
-        &|plan, _| trial.attempt(&Arc::new(Plan::clone(plan).into())),
+        &|plan, _| trial.attempt(&Arc::new(Plan::clone(plan))),
         plan.clone(),
         &premise::NONE,
         1,
@@ -133,7 +133,7 @@ pub(crate) fn shrink_open(
         }
         let Search { best, finding, runs, cut_short, .. } = search;
         Some(Smallest {
-            plan: Arc::unwrap_or_clone(best).into(),
+            plan: Arc::unwrap_or_clone(best),
             finding,
             runs,
             ended: cut_short.unwrap_or(EndReason::Minimal),

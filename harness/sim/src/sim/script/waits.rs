@@ -128,7 +128,7 @@ impl<M: Message, O: Value, R: Value> Script<M, O, R> {
     #[track_caller]
     pub fn role_of(&self, node: NodeId) -> Option<Role> {
         assert!(self.nodes().contains(&node), "there is no node {node}");
-        self.stage.node(node).as_ref().map(|cx| cx.role())
+        self.stage.node(node).as_ref().map(stormglass_async::AsyncContext::role)
     }
 
     /// A copy of the value that a node has [shown](stormglass_async::AsyncContext::shown) under this name. It is `None` while the node is down, has not
@@ -141,7 +141,7 @@ impl<M: Message, O: Value, R: Value> Script<M, O, R> {
     pub fn state<T: Clone + Debug + 'static>(&self, node: NodeId, name: &str) -> Option<T> {
         assert!(self.nodes().contains(&node), "there is no node {node}");
         let (shown, reads) = (
-            self.stage.node(node).as_ref().map(|cx| cx.all_shown()),
+            self.stage.node(node).as_ref().map(stormglass_async::AsyncContext::all_shown),
             &mut *self.stage.notes.reads.borrow_mut(),
         );
         let found = shown.iter().flatten().rfind(|(own, _)| *own == name);

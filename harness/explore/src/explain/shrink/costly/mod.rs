@@ -147,7 +147,7 @@ pub(crate) fn shrink(
             let Search { best, finding, runs, cut_short, .. } = costly.search;
             let ended = cut_short.filter(|&reason| reason == EndReason::Stopped).or(ended);
             Some(Smallest {
-                plan: Plan::clone(&best).into(),
+                plan: Plan::clone(&best),
                 finding,
                 runs,
                 ended: ended.unwrap_or(EndReason::Minimal),
@@ -357,7 +357,7 @@ impl CostlySearch<'_> {
     }
 
     fn last_change(&self) -> Option<Time> {
-        self.subject.last_fixed_time(&Plan::clone(&self.search.best).into())
+        self.subject.last_fixed_time(&self.search.best)
     }
 
     /// Runs a candidate. If it passes, corrects its trigger. Returns whether there is a new best plan.

@@ -93,7 +93,7 @@ impl Accounts {
                     known.3 |= kind == "folder";
                 }
                 ["later", "hidden", ..] => {
-                    accounts.hidden.extend(line.strip_prefix(HIDDEN).map(str::to_owned))
+                    accounts.hidden.extend(line.strip_prefix(HIDDEN).map(str::to_owned));
                 }
                 _ => {}
             }

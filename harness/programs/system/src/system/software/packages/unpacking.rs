@@ -122,7 +122,7 @@ fn compile_python(files: &Path, origin: Origin) {
     if folders.is_empty() {
         return;
     }
-    let python = Layers { folders: Some(vec![files.to_owned()]), ..Layers::default() }
+    let python = Layers { folders: Some(vec![files.to_owned()]) }
         .real(&Path::new("/").join(prefix).join("bin/python3"));
     let mut command = Command::new(&python);
     if python.starts_with(files) {

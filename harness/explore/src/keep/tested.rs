@@ -1,0 +1,61 @@
+//! The result of the runs of a kept failure.
+
+use std::sync::Arc;
+
+use super::evidence::{Evidence, FormName};
+use super::runner::Runner;
+use crate::case::Case;
+use crate::prepare::{PlanSource, Prepared, Trial};
+
+/// The result of the runs of a kept failure.
+pub enum Tested {
+    /// The exact plan fails, or no run can be decided.
+    Exact,
+    /// Another one does.
+    Variant(FailedRun),
+    /// None does.
+    Passed(Evidence),
+    /// None does, but the plan is of an older model, and the runs have not tested what it was kept for.
+    Undecided(Evidence),
+}
+
+/// A failing run of a form.
+pub struct FailedRun {
+    /// Its plan.
+    pub case: Box<dyn Case>,
+    /// Which run it is: `run 3 of its narrow storm`.
+    pub name: String,
+}
+
+impl FailedRun {
+    pub(super) fn new(trial: Trial, form: FormName, run: u64) -> FailedRun {
+        let name = match form {
+            FormName::Nearby => format!("nearby run {}", run + 1),
+            FormName::Points => format!("run {} at its points and roles", run + 1),
+            FormName::Seeds => format!("run {} of its scenario", run + 1),
+            FormName::Storm => format!("run {} of its narrow storm", run + 1),
+        };
+        let Trial { mut setup, system, plan, .. } = trial;
+        setup.promises = Arc::default();
+        let source = PlanSource::Plan(plan);
+        FailedRun {
+            case: Box::new(Prepared {
+                setup,
+                system,
+                source,
+                with_waits: None,
+                recent: Arc::default(),
+                settled: Arc::default(),
+                rounds: Arc::default(),
+                surveyed: None,
+                warnings: Vec::new(),
+            }),
+            name,
+        }
+    }
+}
+
+/// A run that also fails without its planted bug shows something else.
+pub(super) fn needs_its_bug(trial: &Trial, runner: &mut Runner<'_>) -> bool {
+    trial.correct_version().ok().flatten().is_none_or(|correct| runner.run(&correct).symptom.is_none())
+}

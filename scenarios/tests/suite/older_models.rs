@@ -1,0 +1,111 @@
+//! A plan of an older model never passes on its exact run alone.
+
+use std::fs;
+
+use tempfile::{TempDir, tempdir};
+
+use crate::installed::{read, run};
+
+const RELEASES: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/../snapshots/releases");
+/// On today's model, neither its exact run nor a nearby one fails.
+const RARE: &str = "120c6c1/plans/raft.bug-vote-not-durable-94.toml";
+
+/// A crash that ends long before the only operation.
+const PASSING: &str = r#"format = 3
+scenario = "mine"
+system = "raft"
+seed = 0
+cluster = { nodes = ["n1"], clients = 1 }
+timeline = { warm-up = "0s", chaos = "20ms", heal = "20ms", settle = "2s", end = "3s" }
+network = { link = { latency = { constant = "1ms" } } }
+disk = { sync = { constant = "1ms" } }
+checks = ["linearizable"]
+expect = "ok"
+limits = {}
+faults = [{ id = 1, at = "10ms", until = "20ms", inject.crash = { target = "all" } }]
+operations = [{ id = 1, at = "1s", client = "c0", op = { read = { key = 0 } } }]
+"#;
+const SCENARIO: &str = r#"name = "mine"
+about = "One server."
+system = "raft"
+cluster = { nodes = 1, clients = 1 }
+workload.kv = { rate = 5 }
+phases = { warm-up = "0s", chaos = "1s", settle = "1s", finish = "1s" }
+"#;
+
+fn folder_with(plan: &str) -> TempDir {
+    let folder = tempdir().unwrap();
+    fs::write(folder.path().join("a.toml"), plan).unwrap();
+    fs::create_dir(folder.path().join("scenarios")).unwrap();
+    fs::write(folder.path().join("scenarios/mine.toml"), SCENARIO).unwrap();
+    folder
+}
+
+#[test]
+fn seeds_of_the_scenario_find_what_nearby_runs_miss() {
+    for plan in [
+        RARE,
+        "120c6c1/plans/raft.bug-lease-on-wall-clock-15.toml",
+        "d007551/plans/lock.bug-dead-waiter-8.toml",
+    ] {
+        let report = run(&folder_with(&read(RELEASES, plan)), "run --kept a.toml", 0);
+        assert!(
+            report.contains("of its scenario shows it") && report.contains("1 of 1 as expected"),
+            "{report}"
+        );
+    }
+}
+
+#[test]
+fn replay_shows_the_run_that_fails_and_saves_its_plan() {
+    let folder = folder_with(&read(RELEASES, RARE));
+    let page = run(&folder, "replay a.toml", 1);
+    assert!(page.contains("Its exact run passes, but run") && page.contains("keep --renew a.toml"), "{page}");
+    let saved = page.split_whitespace().find(|word| word.ends_with("-kept-a.toml")).unwrap();
+    assert!(!run(&folder, &format!("replay {saved}"), 1).contains("older model"));
+    run(&folder, "replay a.toml --format json", 1);
+}
+
+#[test]
+fn a_plan_passes_after_further_runs_until_it_is_renewed() {
+    let folder = folder_with(PASSING);
+    for line in ["replay a.toml", "run --kept a.toml"] {
+        let output = run(&folder, line, 0);
+        assert!(
+            output.contains("nearby runs pass") && output.contains("seeds of its scenario pass"),
+            "{output}"
+        );
+    }
+    run(&folder, "keep --renew a.toml", 0);
+    assert!(read(&folder, "a.toml").starts_with("format = 4\n"));
+    assert!(!run(&folder, "replay a.toml", 0).contains("older model"));
+}
+
+#[test]
+fn a_plan_is_undecided_without_its_situation_or_its_scenario() {
+    for (old, new, reason) in [
+        (
+            r#"crash = { target = "all" }"#,
+            r#"crash = { target = { role = "leader" } }"#,
+            "no `crash` hit a target",
+        ),
+        (r#"scenario = "mine""#, r#"scenario = "gone""#, "no seeds could run without its scenario"),
+    ] {
+        let folder = folder_with(&PASSING.replace(old, new));
+        for (line, code) in [("replay a.toml", 3), ("run --kept a.toml", 1)] {
+            let output = run(&folder, line, code);
+            assert!(
+                ["UNDECIDED", reason, "keep --renew a.toml"].iter().all(|it| output.contains(it)),
+                "{output}"
+            );
+        }
+    }
+}
+
+#[test]
+fn a_planted_bug_that_now_violates_another_check_is_kept_anew() {
+    let folder = folder_with(&read(RELEASES, "32b6899/plans/lock-bug-no-grace-0.toml"));
+    run(&folder, "keep --renew a.toml", 0);
+    assert!(read(&folder, "a.toml").contains(r#"checks = ["sessions-live"]"#));
+    assert!(run(&folder, "run --kept a.toml", 0).contains("1 of 1 as expected"));
+}
