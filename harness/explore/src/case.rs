@@ -185,3 +185,9 @@ pub trait Case: Send + Sync {
     /// If no plan can be drawn for this seed.
     fn blame(&self, seed: Seed, check: &str, forks: &Forks<'_>) -> Result<Option<Blame>, Problem>;
 }
+
+/// The case for a sweep that begins with this seed. Each seed then brings its tries of the systematic search, if there are any.
+#[must_use]
+pub fn searching(case: Box<dyn Case>, first: Seed, searching: Searching) -> Box<dyn Case> {
+    case.with_search(first, searching).unwrap_or(case)
+}

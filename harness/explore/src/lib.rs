@@ -42,7 +42,7 @@ pub mod availability_model;
 mod unreached_points;
 
 pub use availability_model::AvailabilityModel;
-pub use case::Case;
+pub use case::{Case, searching};
 pub use explain::minimized::Minimized;
 pub use explain::recording::Recording;
 pub use explain::timeline::{LastSteps, milestones};
@@ -54,7 +54,7 @@ pub use judging::outside::is_refusal;
 #[doc(hidden)]
 pub use pattern::Pattern;
 pub use prepare::search::is_try;
-pub use prepare::searching::{Searching, searching};
+pub use prepare::searching::Searching;
 pub use prepare::{Look, Plans};
 pub use registry::Registry;
 pub use report::Report;

@@ -1,6 +1,5 @@
 //! Whether a case has a systematic search, and how many tries each seed gets.
 
-use crate::case::Case;
 use stormglass_core::facts::Facts;
 use stormglass_core::random::Seed;
 use stormglass_core::time::Duration;
@@ -106,10 +105,4 @@ impl Search {
     pub(crate) fn tries_per_seed(&self) -> u64 {
         if self.is_possible { self.written.unwrap_or(self.by_default).into() } else { 0 }
     }
-}
-
-/// The case for a sweep that begins with this seed. Each seed then brings its tries of the systematic search, if there are any.
-#[must_use]
-pub fn searching(case: Box<dyn Case>, first: Seed, searching: Searching) -> Box<dyn Case> {
-    case.with_search(first, searching).unwrap_or(case)
 }
