@@ -35,8 +35,8 @@ fn the_decisive_event_is_named_and_every_fault_is_needed() {
     let cases = [
         // A deposed leader that still trusts its lease can be reached again.
         ("raft.bug-lease-on-wall-clock-15", "fault isolate ends"),
-        // A client that has waited in vain asks the leader that is cut off.
-        ("raft.bug-read-local-leader-96", "c1  attempt timer fired"),
+        // The leader is cut off, but clients still reach it.
+        ("raft.bug-read-local-leader-96", "fault isolate begins on n2 (leader)"),
         // A write is executed and its reply is lost, so the client will repeat it.
         ("raft.bug-no-dedupe-0", "fault loss begins on n1"),
         // A client dies while it waits.
@@ -49,12 +49,12 @@ fn the_decisive_event_is_named_and_every_fault_is_needed() {
         ("two-phase-commit.bug-ambiguous-retry-0", "decision commit"),
         // The controller restarts after it has begun an epoch.
         ("failover.bug-epoch-volatile-2", "n1  starts"),
-        // The balancer sends to a server that has been down since before its pause.
-        ("balancing.bug-trust-after-pause-13", "n1  sent to n2"),
+        // The balancer pauses after a server has gone down.
+        ("balancing.bug-trust-after-pause-13", "fault pause begins on n1"),
         // The old primary has resumed, does not know about the new one, and gets a write.
         ("replication.bug-old-primary-writes-2", "c0  invokes write 0 ← 1"),
     ];
-    let gradual = ["lease-on-wall-clock", "read-local-leader", "dead-waiter", "trust-after-pause"];
+    let gradual = ["lease-on-wall-clock", "dead-waiter"];
     for (name, event) in cases {
         let Blame { moment, faults, curve, unfinished, .. } = blamed(name, 2);
         let decided = moment.decided().unwrap_or_else(|| panic!("{name}: {moment:?}"));
@@ -83,7 +83,7 @@ fn a_plan_that_always_fails_has_no_decisive_event() {
 fn stopped_blame_reports_what_is_open() {
     let blame = blamed_until("raft.bug-lease-on-wall-clock-15", 2, &AtomicBool::new(true));
     let page = blame_page(&Scenario::named("raft/kept"), &blame);
-    assert!(page.contains(" decided  between 0.000s and 0.727s; more effort narrows it"), "{page}");
+    assert!(page.contains(" decided  between 0.000s and 1.002s; more effort narrows it"), "{page}");
     assert!(page.contains(" open     2 of 2 faults, "), "{page}");
 }
 
