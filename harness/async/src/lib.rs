@@ -110,10 +110,10 @@ mod journal;
 pub mod records;
 mod blocking;
 
+#[doc(hidden)]
 pub use blocking::Progress;
 pub use blocking::{Cursor, File, Io, blocking};
 pub use context::AsyncContext;
-#[doc(hidden)]
 #[doc(hidden)]
 pub use context::Shown;
 pub use journal::Journal;

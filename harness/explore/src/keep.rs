@@ -4,7 +4,7 @@
 //!  exact plan ─▶ rewriting, storms ─▶ tuning ─▶ measuring ─▶ file ─▶ testing ─▶ a failure, or evidence
 //! ```
 //!
-//! A [form](form::Form) describes many plans around one failure. Any edit of the tested code changes its random draws and its timing, so each
+//! A form describes many plans around one failure. Any edit of the tested code changes its random draws and its timing, so each
 //! plan of a form has another seed and other times. `docs/decisions/kept.md` has the reasons for this design.
 
 mod situation;

@@ -41,6 +41,7 @@ pub mod failure_groups;
 pub mod availability_model;
 mod unreached_points;
 
+#[cfg(feature = "command")]
 pub use availability_model::AvailabilityModel;
 pub use case::{Case, searching};
 pub use explain::minimized::Minimized;
@@ -65,7 +66,6 @@ pub use run::walk;
 pub use run::walk::Walk;
 pub use run::watchdog;
 pub use stormglass_subject::{AnySystem, SystemUnderTest, linearizable_kv};
-#[cfg(feature = "command")]
 pub use stormglass_subject::{boot_progress, log_lines};
 pub use subject::{Regression, Subject};
 pub use sweep::script_tests::run_tests;

@@ -71,6 +71,7 @@ pub mod migrate;
 #[cfg(feature = "programs")]
 #[doc(hidden)]
 pub mod compose_files;
+#[cfg(feature = "programs")]
 #[doc(hidden)]
 pub mod variables;
 mod parsing;

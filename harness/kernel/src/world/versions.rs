@@ -18,7 +18,7 @@ use crate::schedule::ControlEvent;
 pub(super) const BY_OPERATOR: usize = usize::MAX;
 
 impl<S: System> World<S> {
-    /// Provides the versions in which the changes of the plan restart nodes: see [`Changes::configure`](stormglass_plan::change::Changes::configure). Without them, such a change fails.
+    /// Provides the versions in which the changes of the plan restart nodes: see [`Configuration::versions_of`](stormglass_plan::configure::Configuration::versions_of). Without them, such a change fails.
     pub fn set_versions(&mut self, versions: Vec<(String, S)>) {
         self.versions = versions;
     }

@@ -54,10 +54,7 @@ impl Fault {
 
 fn can_be_limited(fault: &Fault) -> bool {
     fault.kind().family() == Family::Network
-        && !matches!(
-            fault,
-            Fault::Reset(_) | Fault::Forget(_) | Fault::Exchange(_) | Fault::Only(_)
-        )
+        && !matches!(fault, Fault::Reset(_) | Fault::Forget(_) | Fault::Exchange(_) | Fault::Only(_))
 }
 
 impl Definition for Only {
@@ -69,8 +66,7 @@ impl Definition for Only {
     const NEEDS: Option<&str> = Some(
         "its links must carry packets of its `port`, or messages whose text in the trace begins with its `message`",
     );
-    const VARIES: &[Kind] =
-        &[Kind::Partition, Kind::Isolate, Kind::Loss, Kind::Delay, Kind::Hold];
+    const VARIES: &[Kind] = &[Kind::Partition, Kind::Isolate, Kind::Loss, Kind::Delay, Kind::Hold];
 
     fn draw(cx: &DrawContext, draws: &mut Draws) -> Self {
         let allowed: Vec<Kind> =
