@@ -130,7 +130,13 @@ impl Shown<'_> {
                 false => format!("the recorded digest is {recorded}, so this is not the run that was kept"),
             };
             let caveat = format!("; only tests run all forms of {}", file.display());
-            print(out, &format!("          {text}{}", if report.verdict.is_ok() { &caveat } else { "" }))?;
+            print(
+                out,
+                &format!(
+                    "          {text}{}",
+                    if report.verdict.is_ok() && !run.is_older { &caveat } else { "" }
+                ),
+            )?;
         }
         self.warn(&report);
         let (conclusion, status) = self.conclusion(&report)?;

@@ -31,6 +31,7 @@ system = "raft"
 cluster = { nodes = 1, clients = 1 }
 workload.kv = { rate = 5 }
 phases = { warm-up = "0s", chaos = "1s", settle = "1s", finish = "1s" }
+nemesis.faults = ["crash"]
 "#;
 
 fn folder_with(plan: &str) -> TempDir {
@@ -72,7 +73,7 @@ fn a_plan_passes_after_further_runs_until_it_is_renewed() {
     for line in ["replay a.toml", "run --kept a.toml"] {
         let output = run(&folder, line, 0);
         assert!(
-            output.contains("nearby runs pass") && output.contains("seeds of its scenario pass"),
+            output.contains("nearby runs pass") && output.contains("seeds of its scenario show no violation"),
             "{output}"
         );
     }
@@ -99,7 +100,28 @@ fn a_plan_is_undecided_without_its_situation_or_its_scenario() {
                 "{output}"
             );
         }
+        // Renewing it would hide the doubt.
+        assert!(run(&folder, "keep --renew a.toml", 2).contains(reason));
+        assert!(read(&folder, "a.toml").starts_with("format = 3\n"));
     }
+}
+
+#[test]
+fn seeds_count_only_if_they_have_the_faults_of_the_plan_and_its_operations_succeed() {
+    let folder = folder_with(PASSING);
+    let scenario = folder.path().join("scenarios/mine.toml");
+    fs::write(&scenario, SCENARIO.replace("crash", "pause")).unwrap();
+    assert!(run(&folder, "replay a.toml", 3).contains("in all of these seeds, no `crash` hit a target"));
+
+    let late = r#"}, { id = 2, at = "3s", client = "c0", op = { write = { key = 0, value = 1 } } }]"#;
+    fs::write(
+        folder.path().join("a.toml"),
+        PASSING.replace("key = 0 } } }]", &format!("key = 0 }} }} {late}")),
+    )
+    .unwrap();
+    fs::write(&scenario, SCENARIO.replace("rate = 5", "rate = 5, mix = { read = 1, write = 0, cas = 0 }"))
+        .unwrap();
+    assert!(run(&folder, "replay a.toml", 3).contains("no `write` succeeded"));
 }
 
 #[test]

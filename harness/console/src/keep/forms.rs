@@ -25,6 +25,9 @@ use crate::{plan_file, stop};
 
 const FRAGILE: &str = "warning: this failure is too rare to guard against, so a pass will be reported as stale; keep another seed of it, or try `--effort more`";
 const NEEDS_SCENARIO: &str = "warning: this plan cannot be varied without its scenario, so a pass will be reported as stale; keep it again with `--from SCENARIO`";
+const NAME_SCENARIO: &str = "name its scenario with `--from SCENARIO`, or renew it while the fix is reverted";
+const REVERT_FIX: &str =
+    "renew it while the fix is reverted; or delete the file, if the fix has made its situation impossible";
 
 /// Keeps and renews failures whose scenarios can be found.
 pub struct Keeper<'k> {
@@ -167,7 +170,7 @@ impl Keeper<'_> {
             report.verdict.violation().filter(|_| !kept.has_outdated_premise()).map(|_| report.digest);
         let summary = match if digest.is_some() { Tested::Exact } else { kept.test() } {
             Tested::Variant(run) => Summary::Fails(run),
-            Tested::Passed(_) | Tested::Undecided(_) if !expect.is_ok() => {
+            Tested::Passed(_) | Tested::Undecided { .. } if !expect.is_ok() => {
                 let lost = || in_file(Problem::new("", "no run of it shows the violation that it expects"));
                 Summary::Fails(kept.seed_with_its_bug().ok_or_else(lost)?)
             }
@@ -176,7 +179,16 @@ impl Keeper<'_> {
             {
                 return Ok(None);
             }
-            Tested::Exact | Tested::Passed(_) | Tested::Undecided(_) => {
+            Tested::Undecided { evidence, can_be_renewed: false } => {
+                let problem =
+                    Problem::new("", format!("its runs pass, but {}", evidence.stale.unwrap_or_default()));
+                return Err(in_file(problem.help(if kept.lacks_scenario() {
+                    NAME_SCENARIO
+                } else {
+                    REVERT_FIX
+                })));
+            }
+            Tested::Exact | Tested::Passed(_) | Tested::Undecided { .. } => {
                 // A file with only a plan keeps its text, with all that the user has written into it.
                 let text = match kept.file.is_none() && source.text.contains("\nscenario = ") {
                     true => in_present_format(&source.text)

@@ -14,7 +14,7 @@ use stormglass_story::failure::{Failure, failure_page};
 use super::opening::{FindScenario, Opened, open};
 use super::{missing_violation, unchecked};
 use crate::exit::ExitStatus;
-use crate::invocation::failures_folder;
+use crate::invocation::{extended, failures_folder};
 use crate::output::{announce, warn_about};
 use crate::single_run::checks_of;
 use crate::{Console, files, plan_file, progress};
@@ -132,7 +132,7 @@ pub(crate) fn beyond_exact_run(
     let (case, name) = match &tested {
         Tested::Exact => (&*kept.exact.case, "its run with the present settings of its scenario"),
         Tested::Variant(run) => (&*run.case, &run.name[..]),
-        Tested::Undecided(evidence) => return Ok((judge.undecided(evidence), ExitStatus::Undecided)),
+        Tested::Undecided { evidence, .. } => return Ok((judge.undecided(evidence), ExitStatus::Undecided)),
         Tested::Passed(Evidence { counts, .. }) => {
             return Ok((
                 format!("{OLDER} Further runs were tried: {counts}.{}", judge.renewal()),
@@ -210,7 +210,7 @@ impl<'j> Judge<'j> {
                 );
                 Err(self.page_of_other(&*case, &reason)?)
             }
-            Tested::Undecided(evidence) => Err(self.undecided(&evidence)),
+            Tested::Undecided { evidence, .. } => Err(self.undecided(&evidence)),
             Tested::Passed(Evidence { counts, stale }) => {
                 let advice = stale.as_ref().map(|why| {
                     format!("\n          This does not show that its bug is fixed: {why}.{}", self.renewal())
@@ -269,7 +269,13 @@ impl<'j> Judge<'j> {
     }
 
     fn renewal(&self) -> String {
-        format!("\n renew    {}", self.console.caller.line_for("keep --renew", self.file))
+        let line = self.console.caller.line_for("keep --renew", self.file);
+        let line = if self.kept.is_older && self.kept.lacks_scenario() {
+            extended(&line, " --from SCENARIO")
+        } else {
+            line
+        };
+        format!("\n renew    {line}")
     }
 
     /// `plan` is the file that replays the run.

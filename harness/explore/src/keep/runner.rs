@@ -1,5 +1,6 @@
 //! Runs the plans of forms. Each result depends only on its plan, whatever the number of jobs.
 
+use std::collections::BTreeMap;
 use std::sync::OnceLock;
 use std::sync::atomic::{AtomicUsize, Ordering};
 use std::thread;
@@ -40,6 +41,8 @@ pub(super) struct Outcome {
     pub(super) facts: Facts,
     /// Whether the check counts what it judges.
     pub(super) has_cases: bool,
+    /// Each kind of operation that was invoked, and whether one has succeeded.
+    pub(super) operations: BTreeMap<&'static str, bool>,
     /// Its cost in events.
     pub(super) work: u64,
     /// When it stopped.
@@ -148,6 +151,9 @@ fn run(ground: &Ground, trial: &Trial, copies: &mut Copies) -> Outcome {
                 [check, PANIC, HANG, "limits"].contains(&it.check()) && !it.violation().is_some_and(is_unfair)
             };
             outcome.facts.extend((!verdicts.iter().any(is_open)).then_some(Fact::Decided));
+            for it in outline.operations() {
+                *outcome.operations.entry(it.op).or_default() |= it.outcome.ok().is_some();
+            }
             outcome.has_cases = run.counts.cases_of(check).next().is_some();
             let has_judged = run.counts.cases_of(check).any(|cases| cases.judged > 0);
             outcome.facts.extend(has_judged.then_some(Fact::Judged));

@@ -8,8 +8,8 @@ use super::drawing::{Variant, checked};
 use super::evidence::{Evidence, FormName};
 use super::form::Form;
 use super::ground::Ground;
-use super::runner::Runner;
-use super::situation::{Facts, planned};
+use super::runner::{Outcome, Runner};
+use super::situation::{Fact, Facts, planned};
 use super::tested::{FailedRun, Tested, needs_its_bug};
 use crate::prepare::Trial;
 
@@ -53,13 +53,13 @@ pub(super) fn test_nearby(ground: Option<&Ground>, is_older: bool) -> Tested {
         (Vec::new(), "its plan passes, and nearby runs could accuse correct code".to_owned());
     if let Some((ground, form)) = ground.zip(ground.and_then(Ground::nearby_of_plan)) {
         match search(ground, FormName::Nearby, &NEARBY, &|number| nearby(ground, &form, number)) {
-            Ok(facts) => runs = facts,
+            Ok(outcomes) => runs = outcomes.into_iter().map(|it| it.facts).collect(),
             Err(failed) => return Tested::Variant(failed),
         }
         counts = format!("its plan and {} nearby runs pass", runs.len());
     }
     match ground.filter(|_| is_older).and_then(|ground| missing_situation(ground, runs)) {
-        Some(why) => Tested::Undecided(Evidence { counts, stale: Some(why) }),
+        Some(why) => undecided(counts, why, false),
         None => {
             let stale = Some("the file has only an exact plan, which any edit can disarm".to_owned());
             Tested::Passed(Evidence { counts, stale })
@@ -69,38 +69,49 @@ pub(super) fn test_nearby(ground: Option<&Ground>, is_older: bool) -> Tested {
 
 /// The result after seeds of the scenario, if no run has failed so far.
 pub(super) fn with_seeds(ground: &Ground, tested: Tested) -> Tested {
-    let (Evidence { counts, stale }, result): (_, fn(Evidence) -> Tested) = match tested {
-        Tested::Passed(evidence) => (evidence, Tested::Passed),
-        Tested::Undecided(evidence) => (evidence, Tested::Undecided),
+    let (Evidence { counts, stale }, doubt) = match tested {
+        Tested::Passed(evidence) => (evidence, None),
+        Tested::Undecided { evidence, can_be_renewed } => (evidence, Some(can_be_renewed)),
         Tested::Exact | Tested::Variant(_) => return tested,
     };
     let Some(form) = ground.seeds() else {
-        return Tested::Undecided(Evidence {
-            counts,
-            stale: Some("no seeds could run without its scenario".to_owned()),
-        });
+        return undecided(counts, "no seeds could run without its scenario".to_owned(), false);
     };
-    match search(ground, FormName::Seeds, &SEEDS, &|number| {
-        ground.draw(&form, Variant { number, boot: 0 }).ok()
-    }) {
-        Ok(runs) if runs.is_empty() => Tested::Undecided(Evidence {
-            counts,
-            stale: Some("no seed of its scenario fits its plan".to_owned()),
-        }),
-        Ok(runs) => {
-            result(Evidence { counts: format!("{counts}; {} seeds of its scenario pass", runs.len()), stale })
+    let draw = |number| ground.draw(&form, Variant { number, boot: 0 }).ok();
+    let seeds = match search(ground, FormName::Seeds, &SEEDS, &draw) {
+        Ok(seeds) => seeds,
+        Err(failed) => return Tested::Variant(failed),
+    };
+    let counts = format!("{counts}; {} seeds of its scenario show no violation", seeds.len());
+    let exact = Runner::new(ground, 1).run(&ground.exact);
+    let never_succeeds =
+        |kind: &&&str| seeds.iter().chain([&exact]).all(|it| it.operations.get(*kind) != Some(&true));
+    if let Some(kind) = exact.operations.keys().find(never_succeeds) {
+        return undecided(counts, format!("no `{kind}` succeeded in its plan or in these seeds"), false);
+    }
+    let is_in_no_seed = |fact: &Fact| {
+        !matches!(fact, Fact::FaultAtPoint(_)) && seeds.iter().all(|it| !it.facts.contains(fact))
+    };
+    match (doubt, planned(ground.plan(), false).iter().find(|fact| is_in_no_seed(fact))) {
+        (Some(can_be_renewed), _) => {
+            Tested::Undecided { evidence: Evidence { counts, stale }, can_be_renewed }
         }
-        Err(failed) => Tested::Variant(failed),
+        (None, Some(fact)) => undecided(counts, format!("in all of these seeds, {fact}"), true),
+        (None, None) => Tested::Passed(Evidence { counts, stale }),
     }
 }
 
-/// The facts of each run, or the first run that fails. `draw` returns `None` for a plan that is invalid.
+const fn undecided(counts: String, why: String, can_be_renewed: bool) -> Tested {
+    Tested::Undecided { evidence: Evidence { counts, stale: Some(why) }, can_be_renewed }
+}
+
+/// The outcome of each run, or the first run that fails. `draw` returns `None` for a plan that is invalid.
 fn search(
     ground: &Ground,
     name: FormName,
     budget: &Budget,
     draw: &dyn Fn(u64) -> Option<Trial>,
-) -> Result<Vec<Facts>, FailedRun> {
+) -> Result<Vec<Outcome>, FailedRun> {
     let (mut runner, mut runs, mut work) = (Runner::new(ground, 1), Vec::new(), 0);
     for number in 0..if ground.is_costly() { budget.fewest } else { budget.most } {
         if number >= budget.fewest && work >= budget.work {
@@ -112,7 +123,7 @@ fn search(
             return Err(FailedRun::new(trial, name, number));
         }
         work += outcome.work;
-        runs.push(outcome.facts);
+        runs.push(Outcome { faults: Vec::new(), reached: Vec::new(), ..outcome });
     }
     Ok(runs)
 }

@@ -16,7 +16,12 @@ pub enum Tested {
     /// None does.
     Passed(Evidence),
     /// None does, but the plan is of an older model, and the runs have not tested what it was kept for.
-    Undecided(Evidence),
+    Undecided {
+        /// What they have shown.
+        evidence: Evidence,
+        /// Whether new forms could settle the doubt. Otherwise they would only hide it.
+        can_be_renewed: bool,
+    },
 }
 
 /// A failing run of a form.

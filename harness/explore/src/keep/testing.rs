@@ -136,6 +136,12 @@ impl Kept {
         self.followed.iter().any(|it| it == settings::FAULTS)
     }
 
+    /// Whether it is a failure whose scenario was not found.
+    #[must_use]
+    pub fn lacks_scenario(&self) -> bool {
+        self.ground.as_ref().is_some_and(|it| it.scenario.is_none())
+    }
+
     /// Whether it is the plan of one failure, which can have forms.
     #[must_use]
     pub const fn is_failure(&self) -> bool {
@@ -211,7 +217,9 @@ impl Kept {
         match exact.is_some_and(|it| is_undecided(&it.facts)) && facts.iter().flatten().all(is_undecided) {
             true => Tested::Exact,
             false => match Evidence::of(forms, &facts) {
-                evidence if self.is_older && evidence.stale.is_some() => Tested::Undecided(evidence),
+                evidence if self.is_older && evidence.stale.is_some() => {
+                    Tested::Undecided { evidence, can_be_renewed: true }
+                }
                 evidence => Tested::Passed(evidence),
             },
         }

@@ -58,6 +58,9 @@ impl<'t> Found<'t> {
         let Some(value) = rest.trim_start().strip_prefix([':', '=']).map(str::trim) else {
             return self.add_words(rest);
         };
+        // In YAML, two single quotes stand for one.
+        let single = value.strip_prefix('\'').and_then(|it| it.rsplit_once('\'')).map(|it| it.0);
+        self.values.extend(single.filter(|it| it.contains("''")).map(|it| it.replace("''", "'")));
         match value.starts_with(['"', '\'', '[', '{']) {
             true => self.add_words(value),
             false => self.values.push(value.split(" #").next().unwrap_or(value).to_owned()),
@@ -141,6 +144,7 @@ mod tests {
     #[test]
     fn a_value_is_a_secret_without_the_escapes_of_its_file() {
         assert!(secrets_in(r#"{"a": "x\"1\u0040y"}"#, &Public::default()).contains(&"x\"1@y".to_owned()));
+        assert!(secrets_in("a: 'x1''y2' # b", &Public::default()).contains(&"x1'y2".to_owned()));
     }
 
     #[test]
