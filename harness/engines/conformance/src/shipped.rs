@@ -10,7 +10,6 @@ use stormglass_cli::Library;
 use stormglass_core::random::Seed;
 use stormglass_core::verdict::Verdict;
 use stormglass_explore::{Case, Report, Sweep, audited};
-use stormglass_plan::change::Changes;
 use stormglass_plan::problem::Problem;
 use stormglass_plan::scenario::{Expect, Scenario};
 use stormglass_report::{Outcome, Tally};

@@ -163,15 +163,11 @@ fn faults_reach_programs() {
 }
 
 #[test]
-fn reports_change_a_run_only_in_older_plans() {
+fn reports_do_not_change_a_run() {
     for (seed, fault) in (0..).zip(faults()) {
-        for format in [3, 4] {
-            let plan = plan(seed, Some(fault.clone()), Link::default());
-            let plan = Arc::new(Plan { format, ..Plan::clone(&plan) });
-            let [silent, reported] = [Echo::Correct, Echo::Reports].map(|echo| run(echo, &plan));
-            let is_same = silent.digest == reported.digest && silent.history == reported.history;
-            assert_eq!(is_same, format == 4, "{fault:?}");
-        }
+        let plan = plan(seed, Some(fault.clone()), Link::default());
+        let [silent, reported] = [Echo::Correct, Echo::Reports].map(|echo| run(echo, &plan));
+        assert!(silent.digest == reported.digest && silent.history == reported.history, "{fault:?}");
     }
 }
 

@@ -194,7 +194,7 @@ impl Packet {
         match self.state {
             // The receiver is down.
             State::Arrives(at) if at <= now && network.is_gone(self.to) => {
-                self.state = self.after_loss(now, "the receiver is down", network);
+                self.state = self.after_loss(now, DropReason::ReceiverDown, network);
                 false
             }
             State::Arrives(at) => at <= now,
