@@ -186,7 +186,11 @@ fn an_interrupted_keep_leaves_the_file() {
 
 #[test]
 fn an_older_file_gets_nearby_runs_and_is_upgraded() {
-    for input in ["raft-ends-too-soon.toml", "raft-other-heartbeat.toml"] {
+    // With the fix, the first plan ends before anything is committed.
+    for (input, code, result) in [
+        ("raft-ends-too-soon.toml", 1, ["UNDECIDED", "the check had nothing to judge"]),
+        ("raft-other-heartbeat.toml", 3, ["STALE", "has only an exact plan"]),
+    ] {
         let (folder, text) = (tempdir().unwrap(), read(INPUTS, input));
         write(&folder, KEPT, &text);
         shows(&folder, &format!("replay {KEPT}"), 1, &["Its exact run passes, but nearby run"]);
@@ -195,7 +199,7 @@ fn an_older_file_gets_nearby_runs_and_is_upgraded() {
         shows(&folder, &format!("replay {KEPT}"), 1, &["this is the recorded digest"]);
 
         write(&folder, KEPT, &text.replace("\nbug =", "\n# bug ="));
-        shows(&folder, "run --kept --deny-stale", 3, &["STALE", "has only an exact plan"]);
+        shows(&folder, "run --kept --deny-stale", code, &result);
         shows(&folder, "keep --renew", 0, &["taken to be fixed"]);
         assert!(read(&folder, KEPT).contains("\n# bug ="));
         run(&folder, "run --kept --deny-stale", 0);

@@ -100,7 +100,8 @@ fn a_plan_is_undecided_without_its_situation_or_its_scenario() {
                 "{output}"
             );
         }
-        // Renewing it would hide the doubt.
+        // Without seeds that have the situation, renewing it would hide the doubt.
+        fs::write(folder.path().join("scenarios/mine.toml"), SCENARIO.replace("crash", "pause")).unwrap();
         assert!(run(&folder, "keep --renew a.toml", 2).contains(reason));
         assert!(read(&folder, "a.toml").starts_with("format = 3\n"));
     }

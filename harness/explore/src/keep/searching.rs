@@ -92,10 +92,13 @@ pub(super) fn with_seeds(ground: &Ground, tested: Tested) -> Tested {
     let is_in_no_seed = |fact: &Fact| {
         !matches!(fact, Fact::FaultAtPoint(_)) && seeds.iter().all(|it| !it.facts.contains(fact))
     };
-    match (doubt, planned(ground.plan(), false).iter().find(|fact| is_in_no_seed(fact))) {
-        (Some(can_be_renewed), _) => {
-            Tested::Undecided { evidence: Evidence { counts, stale }, can_be_renewed }
-        }
+    let missing = planned(ground.plan(), exact.has_cases).iter().find(|fact| is_in_no_seed(fact)).cloned();
+    match (doubt, missing) {
+        // Seeds that reach the situation become a form of the renewed file.
+        (Some(can_be_renewed), missing) => Tested::Undecided {
+            evidence: Evidence { counts, stale },
+            can_be_renewed: can_be_renewed || missing.is_none(),
+        },
         (None, Some(fact)) => undecided(counts, format!("in all of these seeds, {fact}"), true),
         (None, None) => Tested::Passed(Evidence { counts, stale }),
     }
