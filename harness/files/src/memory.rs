@@ -32,22 +32,27 @@ pub fn available() -> Option<u64> {
 /// happens to start.
 #[derive(Debug)]
 pub struct Growth {
-    resident_at_start: u64,
+    written_at_start: u64,
 }
 
 impl Growth {
     /// Begins to measure.
     #[must_use]
     pub fn from_now() -> Growth {
-        Growth { resident_at_start: status("VmRSS:") }
+        Growth { written_at_start: written() }
     }
 
     /// A limit in bytes that leaves no room for `times` as much again as the process has grown.
     #[must_use]
     pub fn limit_without_room(&self, times: u64) -> Option<u64> {
-        let needed = status("VmRSS:").saturating_sub(self.resident_at_start).saturating_mul(times);
+        let needed = written().saturating_sub(self.written_at_start).saturating_mul(times);
         limits().filter(|limit| !limit.has_room(needed)).map(|limit| limit.total).min()
     }
+}
+
+/// The bytes in the pages that were written to. The code of the program is loaded as it runs, and says nothing about an input.
+fn written() -> u64 {
+    status("VmRSS:").saturating_sub(status("RssFile:"))
 }
 
 /// What a limit counts.
