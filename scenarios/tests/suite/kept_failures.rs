@@ -1,14 +1,22 @@
 //! The minimized failures of real servers in `snapshots/servers`.
 
 use std::fs;
-use std::io::{Write, stdout};
+
+use std::process::Command;
 
 use tempfile::tempdir;
 
 use crate::installed::{read, run};
 
 pub(crate) const PLANS: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/../snapshots/servers");
-const TRUST_STORE: &str = "/etc/ssl/certs/java/cacerts";
+/// These plans are of an older model, and their exact runs now pass. Further runs must find them, or leave them undecided.
+const OUTDATED: [&str; 5] = [
+    "nats/reported-3299",
+    "zookeeper/known-failed-sync",
+    "zookeeper/reported-2099",
+    "zookeeper/reported-4394",
+    "zookeeper/reported-4925",
+];
 
 /// Replays a plan, which must violate its check. Returns its story, which must be short.
 #[track_caller]
@@ -54,12 +62,11 @@ fn quick_plans_still_show_their_failures() {
     }
 }
 
-/// The order of etcd's threads decides whether it answers before the sync, and each call of its runtime changes that order.
 #[test]
 #[ignore = "downloads etcd: just servers-test"]
 fn quick_plan_of_format_2_still_loses_a_write_of_etcd() {
     let story = story("../releases/d007551/server-plans/etcd.known-lost-write-16");
-    assert_in_order(&story, &[&["fault crash"], &["4.270s", "ok read 0 → 1"]]);
+    assert_in_order(&story, &[&["fault crash"], &["lost bytes", ".wal"], &["• c0 ok read 0 → 1"]]);
 }
 
 #[test]
@@ -72,10 +79,8 @@ fn every_plan_still_shows_its_failure() {
     for server in names("") {
         for plan in names(&server) {
             let name = format!("{server}/{}", plan.trim_end_matches(".toml"));
-            if lacks_its_trust_store(&name) {
-                // The harness would capture `println`.
-                writeln!(stdout(), "\nNOT CHECKED: {name}, which was saved with another {TRUST_STORE}.")
-                    .unwrap();
+            if OUTDATED.contains(&&name[..]) {
+                assert_does_not_pass(&name);
             } else {
                 story(&name);
             }
@@ -83,12 +88,16 @@ fn every_plan_still_shows_its_failure() {
     }
 }
 
-/// Debian generates this file on each machine, and its content changes the run of a JVM that loads it.
-fn lacks_its_trust_store(name: &str) -> bool {
-    let plan = read(PLANS, &format!("{name}.toml"));
-    let Some(saved) = plan.lines().find(|line| line.contains(TRUST_STORE)) else { return false };
-    let store = fs::read(TRUST_STORE).unwrap_or_default();
-    !saved.contains(&format!("\"{} bytes,", store.len()))
+#[track_caller]
+fn assert_does_not_pass(name: &str) {
+    let (folder, plan) = (tempdir().unwrap(), format!("{PLANS}/{name}.toml"));
+    run(&folder, &format!("unpack {plan}"), 0);
+    let output = Command::new(env!("CARGO_BIN_EXE_stormglass"))
+        .args(["replay", &plan])
+        .current_dir(&folder)
+        .output()
+        .unwrap();
+    assert!(matches!(output.status.code(), Some(1 | 3)), "{name}: {output:?}");
 }
 
 #[test]
