@@ -45,7 +45,6 @@ mod migrations;
 
 pub use bugs::LockBug;
 pub use client::LockClient;
-#[doc(hidden)]
 pub use event::{Event, Executed};
 pub use message::{Message, Timer};
 pub use node::LockNode;

@@ -49,7 +49,7 @@ pub mod prelude;
 mod run;
 mod seeding;
 pub mod task;
-#[cfg(feature = "http")]
+
 use std::sync::Arc;
 use std::time::Duration;
 
