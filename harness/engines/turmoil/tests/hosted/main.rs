@@ -14,6 +14,7 @@ use std::sync::Arc;
 
 use echo::{Behaviour, Echo};
 use stormglass_core::disk::CrashLoss;
+use stormglass_core::facts::Facts;
 use stormglass_core::history::Operation;
 use stormglass_core::prelude::*;
 use stormglass_plan::engine::{EngineFor, Run, Tracing};
@@ -209,8 +210,11 @@ fn a_program_crashes_in_its_recovery() {
 #[test]
 fn only_unsupported_faults_are_rejected() {
     let lacks = |&kind: &Kind| EngineFor::<Hosted<Echo>>::lacks(&TurmoilHosts, kind).is_some();
-    let lacking: Vec<&str> = Kind::ALL.iter().copied().filter(lacks).map(Kind::name).collect();
-    assert_eq!(lacking, ["duplicate", "pause", "clock-drift", "corrupt", "slow", "clock-freeze"]);
+    let (of_programs, others): (Vec<Kind>, Vec<Kind>) =
+        Kind::ALL.iter().partition(|kind| kind.unfit(Facts::default()).is_some());
+    let lacking: Vec<&str> = others.into_iter().filter(lacks).map(Kind::name).collect();
+    assert_eq!(lacking, ["duplicate", "pause", "clock-drift", "corrupt", "slow", "clock-freeze", "only"]);
+    assert!(of_programs.iter().all(lacks));
 }
 
 fn crash_at(millis: u64, target: Target) -> TimedFault {
