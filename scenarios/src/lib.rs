@@ -45,7 +45,7 @@ use stormglass::{AvailabilityModel, Library, Registry};
 /// Calls this function of each crate of systems, and joins the results.
 macro_rules! of_each_crate {
     ($($call:tt)*) => {
-        <[Vec<Arc<dyn AnySystem>>]>::concat(&[
+        <[Vec<AnySystem>]>::concat(&[
             #[cfg(feature = "stormglass-consensus")] stormglass_consensus::$($call)*,
             #[cfg(feature = "stormglass-paxos")] stormglass_paxos::$($call)*,
             #[cfg(feature = "stormglass-commitment")] stormglass_commitment::$($call)*,
@@ -66,7 +66,7 @@ macro_rules! of_each_crate {
 
 /// Every shipped system that has nodes, on the kernel.
 #[must_use]
-pub fn systems() -> Vec<Arc<dyn AnySystem>> {
+pub fn systems() -> Vec<AnySystem> {
     of_each_crate!(systems())
 }
 
@@ -86,7 +86,7 @@ pub fn registry_on(engines: &impl AddEngines) -> Registry {
     registry_of(of_each_crate!(systems_on(engines)))
 }
 
-fn registry_of(systems: Vec<Arc<dyn AnySystem>>) -> Registry {
+fn registry_of(systems: Vec<AnySystem>) -> Registry {
     let registry = systems.into_iter().fold(Registry::new().with(AvailabilityModel), Registry::with);
     registry.with(stormglass::programs::subject())
 }

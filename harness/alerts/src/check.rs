@@ -102,7 +102,7 @@ impl AlertCheck {
     ///
     /// # Errors
     /// If the seed cannot be scraped, or cannot test something that the scenario asserts.
-    pub fn test(&self, case: &dyn Case, seed: Seed) -> Result<RuleTest, Problem> {
+    pub fn test(&self, case: &Case, seed: Seed) -> Result<RuleTest, Problem> {
         let (plan, simulation) = case.start(seed)?;
         let (rules, step) = (&self.schedule.rules, self.schedule.step());
         let (interval, end) = (self.interval, plan.timeline.end);

@@ -21,7 +21,7 @@ pub(crate) fn failure(app: &App, scenario: &Scenario, seed: Seed) -> Result<Opti
         return Ok(None);
     }
     let correct = Scenario { bug: None, expect: Expect::Ok, ..scenario.clone() };
-    let run = app.system(&scenario.system)?.case(&correct).and_then(|case| diagnosed(&*case, seed));
+    let run = app.system(&scenario.system)?.case(&correct).and_then(|case| diagnosed(&case, seed));
     let report =
         run.map_err(|problem| UsageError::new(format!("`{}` without its bug: {problem}", scenario.name)))?;
     Ok(Some(report).filter(|report| report.verdict.violation().is_some()))

@@ -35,7 +35,7 @@ fn run(app: &App, file: &Path) -> Result<Passed, String> {
 }
 
 /// The present scenario of a kept failure. Its own sweep prints its warnings.
-pub(crate) fn scenario_of(app: &App, origin: &Origin) -> Result<Box<dyn Case>, UsageError> {
+pub(crate) fn scenario_of(app: &App, origin: &Origin) -> Result<Case, UsageError> {
     let values = origin
         .set
         .iter()

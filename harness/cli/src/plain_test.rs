@@ -40,7 +40,7 @@ impl PlainTest {
 
     /// Minimizes a failure, saves its plan and its page, and returns its text.
     #[must_use]
-    pub fn explain(&self, scenario: &Scenario, case: &dyn Case, report: &Report, effort: Effort) -> String {
+    pub fn explain(&self, scenario: &Scenario, case: &Case, report: &Report, effort: Effort) -> String {
         self.0.explain(scenario, case, report, effort)
     }
 }
@@ -94,7 +94,7 @@ pub fn judge_first(
     if needs_promtool(scenario) && unchecked_alerts(scenario, sweep.registry).is_some() {
         return Ok(None);
     }
-    let extend = |case: Box<dyn Case>, scenario: &Scenario| match alerts {
+    let extend = |case: Case, scenario: &Scenario| match alerts {
         Some(alerts) => alerts.clone().sampling(case, scenario),
         None => case,
     };

@@ -17,7 +17,7 @@ use crate::output::notice;
 impl App {
     /// What the system of a scenario states about itself.
     pub(crate) fn facts_of(&self, scenario: &Scenario) -> Facts {
-        self.registry.get(&scenario.system).map(Subject::facts).unwrap_or_default()
+        self.registry.get(&scenario.system).map(|it| it.facts).unwrap_or_default()
     }
 
     /// The real files that the runs of a scenario read, if they read any.
@@ -25,14 +25,14 @@ impl App {
         &self,
         scenario: &Scenario,
     ) -> Option<&'static dyn stormglass_explore::real_files::RealFiles> {
-        self.registry.get(&scenario.system)?.real_files()
+        self.registry.get(&scenario.system)?.programs.real_files()
     }
 
     /// The system with this name.
     ///
     /// # Errors
     /// If there is none. The error suggests the most similar name.
-    pub(crate) fn system(&self, name: &str) -> Result<&dyn Subject, UsageError> {
+    pub(crate) fn system(&self, name: &str) -> Result<&Subject, UsageError> {
         self.registry.get(name).ok_or_else(|| {
             let names = self.registry.names();
             let help = nearest(name, &names).map_or_else(
@@ -186,14 +186,14 @@ impl App {
     ///
     /// # Errors
     /// If a word matches none.
-    pub(crate) fn bugs(&self, words: &[String]) -> Result<Vec<(&dyn Subject, &'static Bug)>, UsageError> {
+    pub(crate) fn bugs(&self, words: &[String]) -> Result<Vec<(&Subject, &'static Bug)>, UsageError> {
         let subjects = self.registry.subjects();
-        let mut all: Vec<(&dyn Subject, &Bug)> =
-            subjects.flat_map(|subject| subject.bugs().iter().map(move |bug| (subject, bug))).collect();
+        let mut all: Vec<(&Subject, &Bug)> =
+            subjects.flat_map(|subject| subject.bugs.iter().map(move |bug| (subject, bug))).collect();
         if words.is_empty() {
             return Ok(all);
         }
-        let name = |(subject, bug): &(&dyn Subject, &Bug)| format!("{}/{}", subject.name(), bug.name);
+        let name = |(subject, bug): &(&Subject, &Bug)| format!("{}/{}", subject.name, bug.name);
         let names: Vec<String> = all.iter().map(name).collect();
         let mut wanted = Vec::new();
         for word in words {

@@ -31,7 +31,7 @@ const ANNOUNCED: usize = 3;
 /// A scenario that is ready to run.
 pub(crate) struct PreparedSweep {
     pub(crate) loaded: Loaded,
-    pub(crate) case: Box<dyn Case>,
+    pub(crate) case: Case,
     pub(crate) seeds: Range<u64>,
     /// Whether the experiments of a resilience report run first.
     pub(crate) surveys: bool,
@@ -113,7 +113,7 @@ impl Runner<'_> {
             if self.stoppable.requested() {
                 break;
             }
-            let case = Arc::<dyn Case>::from(case);
+            let case = Arc::new(case);
             let (announces, mut announced) = (self.announces, 0);
             let mut announce_new = |tally: &Tally| {
                 let Some(caller) = announces.filter(|_| loaded.scenario.expect.is_ok()) else { return };
@@ -193,7 +193,7 @@ impl Runner<'_> {
     fn sweep(
         &mut self,
         index: usize,
-        case: Arc<dyn Case>,
+        case: Arc<Case>,
         (seeds, earlier, pauses): (Range<u64>, Tally, bool),
         scenario: &Scenario,
         show: &mut dyn FnMut(&Tally),
@@ -224,9 +224,9 @@ impl Runner<'_> {
                 }
             };
             if shows_failures {
-                sweep.run_diagnosing(&*case, &claimed.expect, &mut each)
+                sweep.run_diagnosing(&case, &claimed.expect, &mut each)
             } else {
-                sweep.run(&*case, each)
+                sweep.run(&case, each)
             }
         });
         let tally = || shared.lock().unwrap_or_else(PoisonError::into_inner);

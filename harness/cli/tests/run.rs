@@ -5,7 +5,8 @@ use std::fs;
 
 use stormglass_cli::exit::ExitStatus;
 use stormglass_cli::{App, Library};
-use stormglass_explore::{AvailabilityModel, Registry};
+use stormglass_explore::Registry;
+use stormglass_regions::AvailabilityModel;
 
 /// The output of a command that has two scenarios: one must pass, and one must find its planted bug.
 fn output(arguments: &[&str]) -> String {

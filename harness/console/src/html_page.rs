@@ -27,14 +27,14 @@ const LONGEST_BLAMED: u64 = 3_000;
 /// If the run cannot be drawn, or `out` cannot be written to.
 pub fn write(
     registry: &Registry,
-    case: &dyn Case,
+    case: &Case,
     failure: &Failure<'_>,
     messages: Messages,
     jobs: usize,
     out: &mut dyn Write,
 ) -> Result<(), UsageError> {
     let minimized = failure.minimized.map(|minimized| minimized_case(registry, minimized)).transpose()?;
-    let case = minimized.as_deref().unwrap_or(case);
+    let case = minimized.as_ref().unwrap_or(case);
     let seed = failure.report.seed;
     let (recording, incident) = case
         .record_incident(seed, messages)
@@ -45,7 +45,7 @@ pub fn write(
 }
 
 /// Finds the decisive event of a failure, if the run is short enough.
-fn blame(case: &dyn Case, failure: &Failure<'_>, events: u64, jobs: usize) -> Option<Blame> {
+fn blame(case: &Case, failure: &Failure<'_>, events: u64, jobs: usize) -> Option<Blame> {
     let shown = failure.minimized.map_or(failure.report, |minimized| &minimized.report);
     let check = &shown.verdict.violation()?.check;
     if (failure.minimized.is_none() && events > LONGEST_BLAMED)

@@ -99,20 +99,12 @@ impl Keeping<'_> {
             true => "it must still find the planted bug",
             false => "it fails until the bug is fixed",
         };
-        if run.case.plans().is_none() {
-            // A case of the user's own type can run nothing but whole plans.
-            plan_file::save(&file, &text)?;
-            let line = format!(
-                " kept     {}: tests run it first; it has only the exact plan, which an edit can disarm",
-                file.display()
-            );
-            return print(out, &format!("{page}\n{line}")).map(|()| ExitStatus::Ok);
-        }
+
         let source = Source::new(file.display().to_string(), &text);
         let (kept, origin) = match keeper {
             Some(keeper) => keeper.open(&source, run.file.as_deref())?,
             None => (
-                Kept::open_beside(&*run.case, &source)?,
+                Kept::open_beside(&run.case, &source)?,
                 Origin { scenario: run.scenario.name.clone(), set: Vec::new() },
             ),
         };
@@ -141,11 +133,11 @@ impl Keeping<'_> {
             return None;
         }
         let kept =
-            Kept::open_beside(&*run.case, &source).ok().filter(|it| it.is_of(&*run.case, run.seed, check))?;
+            Kept::open_beside(&run.case, &source).ok().filter(|it| it.is_of(&run.case, run.seed, check))?;
         let earlier = if run.file.is_some() {
             None
         } else {
-            Some(crate::single_run::diagnosed(&*kept.exact.case, Seed(0)).ok()?)
+            Some(crate::single_run::diagnosed(&kept.exact.case, Seed(0)).ok()?)
         };
         earlier.as_ref().unwrap_or(report).verdict.violation().filter(|it| it.check == check)?;
         Some((plan_file::comments(&source.text) + &kept.exact.case.file(Seed(0)).ok()?, earlier))

@@ -78,7 +78,7 @@ pub fn check_to_minimize<'r>(report: &'r Report, expect: &Expect) -> Option<&'r 
 /// Minimizes the failure of a report; `None` if that is not possible.
 #[must_use]
 pub fn minimize_failure(
-    case: &dyn Case,
+    case: &Case,
     report: &Report,
     expect: &Expect,
     effort: Effort,
@@ -94,7 +94,7 @@ pub fn minimize_failure(
 /// # Errors
 /// If no plan can be drawn for the seed.
 pub fn minimize(
-    case: &dyn Case,
+    case: &Case,
     seed: Seed,
     check: &str,
     effort: Effort,
@@ -105,7 +105,7 @@ pub fn minimize(
 
 /// `saving` is the file for the best plan so far, with the comment that begins it.
 fn minimize_saving(
-    case: &dyn Case,
+    case: &Case,
     seed: Seed,
     check: &str,
     (effort, jobs): (Effort, usize),
@@ -129,7 +129,7 @@ fn minimize_saving(
     });
     let stoppable = stop::stoppable();
     let options = Options { effort, jobs, stop: stoppable.flag(), watch: &watch };
-    case.shrink_saving(seed, check, &options, save.as_ref().map(|save| save as _))
+    case.shrink(seed, check, &options, save.as_ref().map(|save| save as _))
 }
 
 /// Minimizes runs into files.
@@ -177,7 +177,7 @@ impl Minimizer<'_> {
         }
         let title = format!("# Minimized from {}, seed {seed}: {check}: ", run.scenario.name);
         let minimized =
-            minimize_saving(&*run.case, run.seed, check, (self.effort, self.jobs), Some((file, &title)));
+            minimize_saving(&run.case, run.seed, check, (self.effort, self.jobs), Some((file, &title)));
         let Some(minimized) = minimized.map_err(|problem| run.error(&problem))? else { return Ok(None) };
         let saved =
             plan_file::save(file, &plan_file::minimized(&title, seed, &minimized)).map(|()| file.to_owned());

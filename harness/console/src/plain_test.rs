@@ -156,7 +156,7 @@ impl PlainTest {
         files.iter().try_for_each(|file| judge(file)?.in_test(file).map(drop))
     }
 
-    fn case(&self) -> Result<Box<dyn Case>, UsageError> {
+    fn case(&self) -> Result<Case, UsageError> {
         let unknown = || UsageError::new(format!("`{}` has an unknown system", self.scenario.name));
         self.registry
             .get(&self.scenario.system)
@@ -176,7 +176,7 @@ impl PlainTest {
 
     /// Minimizes a failure, saves its plan and its page, and returns its text.
     #[must_use]
-    pub fn explain(&self, scenario: &Scenario, case: &dyn Case, report: &Report, effort: Effort) -> String {
+    pub fn explain(&self, scenario: &Scenario, case: &Case, report: &Report, effort: Effort) -> String {
         // A test in Rust has no file that could list known failures.
         let report = &mut report.clone();
         if let Some(diagnosis) = &mut report.diagnosis {
@@ -232,7 +232,7 @@ impl PlainTest {
     }
 }
 
-fn save_as_found(file: &Path, case: &dyn Case, seed: Seed) -> Result<(), UsageError> {
+fn save_as_found(file: &Path, case: &Case, seed: Seed) -> Result<(), UsageError> {
     plan_file::save(file, &case.file(seed).map_err(|problem| UsageError::new(problem.to_string()))?)
 }
 

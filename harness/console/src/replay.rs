@@ -198,7 +198,7 @@ pub fn print_events(
     hosts: &[Address],
     out: &mut dyn Write,
 ) -> Result<(), UsageError> {
-    let traced = traced(&*run.case, run.seed, tracing).map_err(|problem| run.error(&problem))?;
+    let traced = traced(&run.case, run.seed, tracing).map_err(|problem| run.error(&problem))?;
     let names = traced.host_names;
     for record in traced.trace.unwrap_or_default().records {
         let is_selected = hosts.is_empty() || record.address.is_none_or(|host| hosts.contains(&host));

@@ -21,7 +21,7 @@ pub struct SingleRun {
     /// Of a saved plan, it has only the name, the system, the checks and the expected result.
     pub scenario: Scenario,
     /// What runs.
-    pub case: Box<dyn Case>,
+    pub case: Case,
     /// A saved plan ignores it.
     pub seed: Seed,
     /// The command that replays it.
@@ -39,13 +39,7 @@ pub struct SingleRun {
 impl SingleRun {
     /// A seed of the scenario that a command line names with the words `called`.
     #[must_use]
-    pub fn of_seed(
-        caller: &Caller,
-        scenario: Scenario,
-        called: &str,
-        case: Box<dyn Case>,
-        seed: Seed,
-    ) -> SingleRun {
+    pub fn of_seed(caller: &Caller, scenario: Scenario, called: &str, case: Case, seed: Seed) -> SingleRun {
         let variant = if called == quoted(&scenario.name) { String::new() } else { called.to_owned() };
         let replay = caller.line(&format!("replay {called} --seed {seed}"));
         SingleRun { scenario, case, seed, replay, file: None, variant, recorded: None, is_older: false }
@@ -59,7 +53,7 @@ impl SingleRun {
         let head = source.plan_head(&console.registry.names())?;
         let subject = console.registry.get(&head.system).expect("the header contains a known system");
         let recorded = KeptFile::read(source)?.and_then(|file| file.digest);
-        let saved = subject.regression(source)?;
+        let saved = subject.saved(source)?;
         warn_about(name, saved.case.warnings());
         let checks = checks_of(source, &head.system);
         let scenario = Scenario { system: head.system, checks, ..Scenario::named(&head.scenario) }
@@ -100,7 +94,7 @@ impl SingleRun {
     /// If no plan can be drawn for the seed.
     pub fn report(&self) -> Result<Report, UsageError> {
         let what = format!("running {}", self.scenario.name);
-        progress::during(&what, || diagnosed(&*self.case, self.seed)).map_err(|problem| self.error(&problem))
+        progress::during(&what, || diagnosed(&self.case, self.seed)).map_err(|problem| self.error(&problem))
     }
 
     /// Runs it in order to minimize it. The minimizer repeats a failure, so that of a costly system runs only once here.
@@ -112,7 +106,7 @@ impl SingleRun {
             return self.report();
         }
         let once = || -> Result<Report, Problem> {
-            let mut report = traced(&*self.case, self.seed, Tracing::Off)?;
+            let mut report = traced(&self.case, self.seed, Tracing::Off)?;
             self.case.diagnose(&mut report);
             Ok(report)
         };
@@ -152,18 +146,18 @@ pub(crate) fn checks_of(plan: &Source, system: &str) -> Option<Vec<String>> {
 ///
 /// # Errors
 /// If the plan is invalid.
-pub fn minimized_case(registry: &Registry, minimized: &Minimized) -> Result<Box<dyn Case>, UsageError> {
+pub fn minimized_case(registry: &Registry, minimized: &Minimized) -> Result<Case, UsageError> {
     let source = Source::new("the minimized plan", &minimized.file);
     let head = source.plan_head(&registry.names())?;
     let subject = registry.get(&head.system).expect("the header contains a known system");
-    Ok(subject.saved_case(&source)?)
+    Ok(subject.saved(&source)?.case)
 }
 
 /// Runs and audits a seed. The report of a failure says what it needs.
 ///
 /// # Errors
 /// If no plan can be drawn for the seed.
-pub fn diagnosed(case: &dyn Case, seed: Seed) -> Result<Report, Problem> {
+pub fn diagnosed(case: &Case, seed: Seed) -> Result<Report, Problem> {
     let mut report = audited(case, seed)?;
     case.diagnose(&mut report);
     Ok(report)

@@ -6,7 +6,7 @@ use std::ops::{ControlFlow, Range};
 use stormglass_core::random::Seed;
 use stormglass_core::verdict::Violation;
 use stormglass_explore::shrink::Effort;
-use stormglass_explore::{Case, Registry, Report, Searching, Sweep, searching, with_timeline};
+use stormglass_explore::{Case, Registry, Report, Searching, Sweep, with_timeline};
 use stormglass_plan::problem::Problem;
 use stormglass_plan::scenario::{Expect, Scenario};
 use stormglass_story::claims::Claim;
@@ -20,7 +20,7 @@ use crate::progress::SweepProgress;
 use crate::seeds::seeds;
 
 /// Adds checks to the case of a scenario.
-pub type Extend<'t> = &'t dyn Fn(Box<dyn Case>, &Scenario) -> Box<dyn Case>;
+pub type Extend<'t> = &'t dyn Fn(Case, &Scenario) -> Case;
 
 /// What differs between the kinds of tests.
 #[derive(Clone, Copy)]
@@ -70,7 +70,7 @@ impl TestSweep<'_> {
                 announce(&if is_invalid(&report.verdict) { as_invalid(&text) } else { text });
             }
             let case = self.registry.get(&scenario.system).and_then(|subject| subject.case(scenario).ok());
-            let report = case.map_or_else(|| report.clone(), |case| with_timeline(&*case, report.clone()));
+            let report = case.map_or_else(|| report.clone(), |case| with_timeline(&case, report.clone()));
             Ok(Some(Found { scenario: scenario.clone(), report, seeds }))
         };
         for group in beyond_promise(&tally.totals) {
@@ -129,11 +129,8 @@ impl TestSweep<'_> {
         let wrong = |problem: Problem| format!("scenario `{}`: {problem}", scenario.name);
         let case = (self.extend)(subject.case(scenario).map_err(wrong)?, scenario);
         let is_named = variable("STORMGLASS_SEED")?.or(variable("STORMGLASS_SEEDS")?).is_some();
-        let case = searching(
-            case,
-            Seed(seeds.start),
-            if is_named { Searching::Never } else { Searching::ForPrograms },
-        );
+        let case = case
+            .searching(Seed(seeds.start), if is_named { Searching::Never } else { Searching::ForPrograms });
         let (mut tally, mut progress) = (Tally::default(), SweepProgress::new(seeds.end - seeds.start));
         let is_over = |tally: &Tally| tally.settled() || (scenario.expect.is_ok() && tally.violated > 0);
         let enough = if scenario.expect.is_ok() { enough } else { u64::MAX };
@@ -144,7 +141,7 @@ impl TestSweep<'_> {
         // A sweep runs ahead of its reports, so each further seed has its own.
         for seeds in std::iter::once(seeds.start..end).chain((end..seeds.end).map(|seed| seed..seed + 1)) {
             // Tests run in parallel, so each uses one core.
-            let swept = Sweep { seeds, jobs: 1 }.run(&*case, |report| {
+            let swept = Sweep { seeds, jobs: 1 }.run(&case, |report| {
                 tally.add(report, &scenario.expect);
                 progress.show(&scenario.name, &tally);
                 if is_over(&tally) { ControlFlow::Break(()) } else { ControlFlow::Continue(()) }

@@ -2,7 +2,7 @@
 
 use crate::coverage::Coverage;
 use crate::evidence::Evidence;
-use crate::reach::{Inside, Subject};
+use crate::reach::{Inside, Reachable};
 use crate::time::Time;
 
 /// The counts of one run. A sweep adds them up.
@@ -13,7 +13,7 @@ pub struct Counts {
     /// What the run has shown about the claims of its scenario, each with its number of cases or its seed.
     pub evidence: Vec<(Evidence, u64)>,
     /// The conditions and `buggify` points, each with whether the run has reached it. Nodes and monitors may use the same name.
-    pub reached: Vec<(Subject, String, bool)>,
+    pub reached: Vec<(Reachable, String, bool)>,
     /// What it has reached inside of real programs.
     pub inside: Inside,
     /// When steps of an operator have changed a node, each with the name of its step.

@@ -1,6 +1,7 @@
 //! What a system states about itself. Code above the kernel asks for these facts, and never for the name of a system.
 
 use crate::check_facts::CheckFacts;
+use crate::operating_system::HasOperatingSystem;
 use crate::system::System;
 
 /// The facts that decide how storms, minimizing, blame and commands treat a system.
@@ -28,7 +29,7 @@ impl Facts {
             is_costly: S::COSTLY,
             has_slow_events: S::SLOW_EVENTS,
             can_be_copied: S::COPIES,
-            has_operating_system: S::OPERATING_SYSTEM,
+            has_operating_system: S::HAS_OS,
             checks: S::CHECK_FACTS,
         }
     }

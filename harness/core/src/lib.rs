@@ -118,6 +118,7 @@
 //!
 //! This crate does not depend on engines, scenarios or checkers, and it does not read or write files.
 
+pub mod operating_system;
 pub mod system;
 pub mod facts;
 

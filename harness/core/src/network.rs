@@ -2,8 +2,7 @@
 
 use crate::id::Address;
 use crate::random::Ratio;
-use crate::system::System;
-use crate::time::{Duration, Time};
+use crate::time::Duration;
 
 /// A program may take this long to notice a forgotten connection. Without any remedy, Linux takes a quarter of an hour.
 pub const TIME_TO_NOTICE: Duration = Duration::from_secs(120);
@@ -21,18 +20,6 @@ pub struct Flow {
 
 /// The ends that a node has, each with the host of the other end.
 pub type Flows = Vec<(Address, Flow)>;
-
-/// How the engine finds the connections of a system.
-pub struct FlowsOf<S: System> {
-    /// Those of a node whose monotonic clock shows this time.
-    pub node: fn(&S::Node, Time) -> Flows,
-    /// The [number](Flow::id) of the connection to which a message belongs.
-    pub message: fn(&S::Message) -> Option<u64>,
-    /// What a message means for its connection.
-    pub segment: fn(&S::Message) -> Option<Segment<'_>>,
-    /// A message of the same connection that none of its ends has sent.
-    pub forge: fn(&S::Message, Forged<'_>) -> Option<S::Message>,
-}
 
 /// A TCP segment, as a proxy sees it.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -66,6 +53,3 @@ pub struct LookupFault {
     /// Whether their answers say that the server has failed.
     pub fails: bool,
 }
-
-/// Counts the open connections of a node with another host.
-pub struct ConnectionsOf<N>(pub fn(&N, crate::id::Address) -> usize);

@@ -67,7 +67,7 @@ struct Point {
 /// What a run can reach.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
-pub enum Subject {
+pub enum Reachable {
     /// A condition.
     Condition,
     /// A `buggify` point.
@@ -97,12 +97,12 @@ impl Reach {
 
     /// Adds all that it has recorded to the counts of a run.
     pub fn add_to(&self, counts: &mut Counts) {
-        counts
-            .reached
-            .extend(self.conditions.iter().map(|(name, held)| (Subject::Condition, name.to_string(), *held)));
+        counts.reached.extend(
+            self.conditions.iter().map(|(name, held)| (Reachable::Condition, name.to_string(), *held)),
+        );
         counts.reached.extend(self.points.iter().map(|point| match point.is_listed {
-            true => (Subject::Point, point.name.to_string(), point.has_fired),
-            false => (Subject::UnlistedPoint, point.name.to_string(), false),
+            true => (Reachable::Point, point.name.to_string(), point.has_fired),
+            false => (Reachable::UnlistedPoint, point.name.to_string(), false),
         }));
         counts.inside.merge(&self.inside);
     }
@@ -197,11 +197,11 @@ mod tests {
             .map(|(subject, name, is_reached)| (*subject, &name[..], *is_reached))
             .collect();
         let expected = [
-            (Subject::Condition, "a: b judged", false),
-            (Subject::Condition, "once", true),
-            (Subject::Point, "on", true),
-            (Subject::Point, "off", false),
-            (Subject::UnlistedPoint, "other", false),
+            (Reachable::Condition, "a: b judged", false),
+            (Reachable::Condition, "once", true),
+            (Reachable::Point, "on", true),
+            (Reachable::Point, "off", false),
+            (Reachable::UnlistedPoint, "other", false),
         ];
         assert_eq!(read, expected);
     }

@@ -21,6 +21,7 @@ use crate::id::{Address, ClientId, NodeId};
 use crate::metric::Metric;
 use crate::milestone::Milestone;
 use crate::monitor::Monitor;
+use crate::operating_system::OperatingSystem;
 use crate::random::Ratio;
 use crate::real::Real;
 use crate::settings::DrawnSetting;
@@ -37,15 +38,8 @@ pub trait System: Clone + Send + Sync + 'static {
     /// instead of continuing from a copy.
     const COPIES: bool = true;
 
-    /// Whether a node stands for a whole host, whose operating system keeps running when its process is killed or paused. Only the
-    /// kernel supports this.
-    ///
-    /// - After a crash without a power loss, the node gets [`HostEvent::Killed`]. It counts as down, but it still gets messages and
-    ///   the timers that it sets from then on. At the restart, the same value gets [`Node::on_start`] again.
-    /// - Such a crash never cuts a step short. It happens at the end of the step.
-    /// - A paused node still gets its inputs.
-    /// - Nodes and clients get [`HostEvent`]s, and their [digests](Node::digest) count.
-    const OPERATING_SYSTEM: bool = false;
+    /// Set this if each node stands for a whole host, whose operating system keeps running when its process is killed or paused.
+    const OPERATING_SYSTEM: Option<&'static dyn OperatingSystem<Self>> = None;
 
     /// Whether a run takes so long that only about a hundred are affordable. Failures are then minimized with a budget of runs, and
     /// blame has few forks. Unless its nodes are hosts that can be copied, blame runs only on request.
@@ -56,33 +50,9 @@ pub trait System: Clone + Send + Sync + 'static {
     #[doc(hidden)]
     const SLOW_EVENTS: bool = false;
 
-    /// The names by which a node knows the files of its disk.
-    #[doc(hidden)]
-    const PATHS: fn(&crate::disk::Disk) -> crate::disk::Paths = crate::disk::Disk::paths;
-
-    /// Describes the threads of a node that wait for a lock.
-    #[doc(hidden)]
-    const STUCK_THREADS: Option<ThreadsOf<Self::Node>> = None;
-
-    /// The checks whose monitors judge each event alone. They continue after a violation, so that a known failure hides no other one.
-    #[doc(hidden)]
-    const CONTINUING_CHECKS: &'static [&'static str] = &[];
-
     /// What minimizing must know about its checks.
     #[doc(hidden)]
     const CHECK_FACTS: crate::check_facts::CheckFacts = crate::check_facts::CheckFacts::NONE;
-
-    /// The connections that a reset would break.
-    #[doc(hidden)]
-    const CONNECTIONS: Option<crate::network::ConnectionsOf<Self::Node>> = None;
-
-    /// The connections that a NAT could forget.
-    #[doc(hidden)]
-    const FLOWS: Option<crate::network::FlowsOf<Self>> = None;
-
-    /// The details of its messages, timers and events in a trace.
-    #[doc(hidden)]
-    const DETAILS: Option<crate::trace::DetailsOf<Self>> = None;
 
     /// Carries out the steps of a script. If the plan has one, the kernel calls this with its world after each event.
     #[doc(hidden)]
@@ -156,7 +126,7 @@ pub trait System: Clone + Send + Sync + 'static {
     /// Whether nodes and clients may use this part of the real machine. No fault reaches it, and a seed does not repeat it. By default,
     /// they may use none, unless they have an [operating system](System::OPERATING_SYSTEM).
     fn allows(&self, real: Real) -> bool {
-        Self::OPERATING_SYSTEM && real != Real::Threads
+        Self::OPERATING_SYSTEM.is_some() && real != Real::Threads
     }
 
     /// Creates the monitors that check the invariants of this system during one run.
@@ -245,16 +215,6 @@ pub trait System: Clone + Send + Sync + 'static {
         true
     }
 
-    /// With an [operating system](System::OPERATING_SYSTEM): the ports of the sender and the receiver, if the message is a packet.
-    fn ports(_message: &Self::Message) -> Option<[u16; 2]> {
-        None
-    }
-
-    /// With an [operating system](System::OPERATING_SYSTEM): what the sender gets back if a firewall refuses this message.
-    fn refusal(_message: &Self::Message) -> Option<Self::Message> {
-        None
-    }
-
     /// The planted bugs of this system, in the order in which `list bugs` shows them.
     fn bugs() -> &'static [Bug] {
         &[]
@@ -308,17 +268,6 @@ pub trait Node<S: System> {
     /// A fault has done something to the host. Only for systems with an [operating system](System::OPERATING_SYSTEM). The event can
     /// come before [`Node::on_start`].
     fn on_host_event(&mut self, _event: HostEvent, _cx: &mut Context<'_, S>) {}
-
-    /// A hash of what has happened inside the node. With an [operating system](System::OPERATING_SYSTEM), it is added to the digest of
-    /// the run after each step.
-    fn digest(&self) -> u64 {
-        0
-    }
-
-    /// How many calls it has shortened or interrupted because of [`HostEvent::ShortIo`] since it was last asked.
-    fn take_disturbed_calls(&mut self) -> u64 {
-        0
-    }
 }
 
 /// The state machine of one client. It executes one operation at a time: [`Client::on_invoke`] begins it, and
@@ -341,14 +290,7 @@ pub trait Client<S: System> {
 
     /// As [`Node::on_host_event`]. A client gets only [`HostEvent::Reset`] and [`HostEvent::ClockChanged`].
     fn on_host_event(&mut self, _event: HostEvent, _cx: &mut Context<'_, S>) {}
-
-    /// As [`Node::digest`].
-    fn digest(&self) -> u64 {
-        0
-    }
 }
-
-type ThreadsOf<N> = fn(&N) -> Vec<String>;
 
 /// What a fault has done to a host that has an [operating system](System::OPERATING_SYSTEM).
 #[derive(Clone, Debug, PartialEq, Eq)]

@@ -16,7 +16,7 @@ use crate::time::Time;
 #[allow(missing_docs, reason = "the text that each item prints describes it")]
 mod details;
 
-pub use details::{Details, DetailsOf, DropReason, HostState, LostChange, Note, SyncState, Traced, Untimed};
+pub use details::{Details, DropReason, HostState, LostChange, Note, SyncState, Traced, Untimed};
 
 /// The kind of an event.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]

@@ -115,10 +115,10 @@ impl Trial {
             verdicts.push(judgement.verdict);
         }
         let streams = self.judge_streams(&run, &outline, &mut verdicts);
-        verdicts.extend(self.setup.subject.judge(&*run.history, &|name| self.is_enabled(name)));
+        verdicts.extend(self.system.judge(&*run.history, &|name| self.is_enabled(name)));
         let mut hidden_loss = Verdict::Ok;
         let measures = (self.setup.measures || plan.availability.is_some()).then(|| {
-            if !self.setup.subject.has_requests() {
+            if !self.setup.subject.has_requests {
                 let reason =
                     "only a [client] can measure the service in this way, and not test commands or the users of a stack".to_owned();
                 return Err(Undecided { check: AVAILABILITY.name.to_owned(), reason });
@@ -185,9 +185,9 @@ impl Trial {
         verdicts: &mut Vec<Verdict>,
     ) -> Option<Streams> {
         let is_wanted = self.is_enabled(RECOVERS.name) || self.is_enabled(EVERY_KIND);
-        let has_requests = || self.setup.subject.judges().contains(&VACUITY);
+        let has_requests = || self.setup.subject.judges.contains(&VACUITY);
         let streams = (is_wanted && has_requests())
-            .then(|| Streams::of(&*self.setup.subject, &*self.system, &self.plan, run, outline))?;
+            .then(|| Streams::of(&self.setup.subject, &*self.system, &self.plan, run, outline))?;
         for verdict in streams.verdicts(outline) {
             // A loss of data can excuse only a violation.
             let is_moot = run.beyond_budget.is_some() && verdict.violation().is_none();
@@ -205,7 +205,14 @@ impl Trial {
     fn missing_writes<'r>(&'r self, run: &'r FinishedRun, outline: &'r Outline) -> MissingWrites<'r> {
         let is_meant = || self.system.holds_after_loss(&self.plan, run, AVAILABILITY.name);
         let destroyed = run.beyond_budget.as_ref().filter(|_| !is_meant()).map(|beyond| beyond.at);
-        MissingWrites { subject: &*self.setup.subject, plan: &self.plan, run, outline, destroyed }
+        MissingWrites {
+            subject: &self.setup.subject,
+            system: &*self.system,
+            plan: &self.plan,
+            run,
+            outline,
+            destroyed,
+        }
     }
 
     /// Removes the violations that a loss of data beyond the budget explains. Returns a description of the first one, and all of them.
@@ -263,7 +270,7 @@ impl Trial {
             all.count(true);
             until_loss.count(run.beyond_budget.as_ref().is_none_or(|beyond| completed.at < beyond.at));
         }
-        let judges = self.setup.subject.judges();
+        let judges = &self.setup.subject.judges;
         for judge in judges.iter().filter(|judge| self.is_enabled(judge)) {
             let is_excused = excused.iter().any(|verdict| verdict.check() == *judge);
             if is_excused { until_loss } else { all }.add_to(judge, &mut run.counts);

@@ -29,21 +29,17 @@ mod run;
 mod judging;
 mod explain;
 mod search;
-pub mod case;
-mod system_case;
-pub mod subject;
+mod case;
+
+mod subject;
 pub mod keep;
 pub mod registry;
 pub mod sweep;
 pub mod survey;
 pub mod failure_groups;
-#[cfg(feature = "command")]
-pub mod availability_model;
+
 mod unreached_points;
 
-#[cfg(feature = "command")]
-pub use availability_model::AvailabilityModel;
-pub use case::{Case, searching};
 pub use explain::minimized::Minimized;
 pub use explain::recording::Recording;
 pub use explain::timeline::{LastSteps, milestones};
@@ -56,7 +52,7 @@ pub use judging::outside::is_refusal;
 pub use pattern::Pattern;
 pub use prepare::search::is_try;
 pub use prepare::searching::Searching;
-pub use prepare::{Look, Plans};
+pub use prepare::{Case, Look, OutsideJudge, Saved, Subject, real_programs};
 pub use registry::Registry;
 pub use report::Report;
 pub use run::panics::catch_located;
@@ -67,7 +63,7 @@ pub use run::walk::Walk;
 pub use run::watchdog;
 pub use stormglass_subject::{AnySystem, SystemUnderTest, linearizable_kv};
 pub use stormglass_subject::{boot_progress, log_lines};
-pub use subject::{Regression, Subject};
+
 pub use sweep::script_tests::run_tests;
 pub use sweep::{Sweep, audited, traced, with_timeline};
 pub use unreached_points::unreached_points;

@@ -7,10 +7,12 @@ mod modes;
 mod no_effect;
 mod premise;
 pub(crate) mod promise;
+pub mod real_programs;
 mod saved;
 mod scenario;
 pub(crate) mod search;
 pub(crate) mod searching;
+mod subject;
 mod support;
 #[allow(missing_docs, reason = "its items are internal")]
 pub(crate) mod survey;
@@ -21,23 +23,28 @@ mod written;
 use std::borrow::Cow;
 use std::sync::{Arc, OnceLock};
 
+use stormglass_core::milestone::Milestone;
 use stormglass_core::random::Seed;
+use stormglass_core::time::Time;
 
 use stormglass_plan::plan::Plan;
 use stormglass_plan::problem::Problem;
 use stormglass_plan::scenario::Scenario;
 use stormglass_subject::ConfiguredSystem;
 
+use crate::report::Report;
+
 pub(crate) use known::WHOLE_MESSAGE;
-pub(crate) use saved::Saved;
+pub use saved::Saved;
+pub use subject::Subject;
 pub(crate) use support::{check as check_engine, check_plan};
 pub(crate) use trial::{Contrast, Setup, Trial};
 pub use watch::Look;
 pub(crate) use watch::Watch;
 
-/// A scenario or a saved plan that fits its system.
+/// A scenario that can run any seed, or a saved plan, which ignores the seed. Its clones share their boots, and all that they have measured.
 #[derive(Clone)]
-pub(crate) struct Prepared {
+pub struct Case {
     pub(crate) setup: Setup,
     /// The system with the settings of the scenario or plan.
     pub(crate) system: Arc<dyn ConfiguredSystem>,
@@ -51,11 +58,26 @@ pub(crate) struct Prepared {
     pub(crate) surveyed: Option<Arc<survey::Surveyed>>,
     /// What migrations changed, and what has no effect.
     pub(crate) warnings: Vec<String>,
+    pub(crate) outside_judge: Option<Arc<dyn OutsideJudge>>,
 }
 
-/// What a case lends to other stages of this crate. Other crates can only pass it on.
-#[derive(Clone, Copy)]
-pub struct Plans<'p>(pub(crate) &'p Prepared);
+/// A check that needs more than one run and its plan, as that of alerting rules does.
+pub trait OutsideJudge: Send + Sync {
+    /// Adds its verdict to the report of a seed.
+    ///
+    /// # Errors
+    /// If it cannot judge the seed.
+    fn judge(&self, case: &Case, seed: Seed, report: &mut Report) -> Result<(), Problem>;
+
+    /// What the page of a seed should mark.
+    ///
+    /// # Errors
+    /// As [`OutsideJudge::judge`].
+    fn milestones(&self, case: &Case, seed: Seed) -> Result<Vec<(Time, Milestone)>, Problem>;
+
+    /// What its runs so far have shown that is no verdict.
+    fn remarks(&self) -> Vec<String>;
+}
 
 /// Where the plan of a seed comes from.
 #[derive(Clone)]
@@ -72,7 +94,12 @@ impl PlanSource {
     }
 }
 
-impl Prepared {
+impl Case {
+    pub(crate) fn new(setup: Setup, system: Arc<dyn ConfiguredSystem>, source: PlanSource) -> Case {
+        let (with_waits, recent, settled, rounds, surveyed, warnings, outside_judge) = Default::default();
+        Case { setup, system, source, with_waits, recent, settled, rounds, surveyed, warnings, outside_judge }
+    }
+
     /// The plan of a seed, and the system with the settings of that plan.
     pub(crate) fn draw(&self, source: &PlanSource, seed: Seed) -> Result<Trial, Problem> {
         let (setup, mut system) = (self.setup.clone(), self.system.clone());

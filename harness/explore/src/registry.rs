@@ -1,13 +1,11 @@
 //! The systems that a command can run, by name.
 
-use std::sync::Arc;
-
-use crate::subject::Subject;
+use crate::prepare::Subject;
 
 /// A list of systems, in the order in which they were added.
 #[derive(Clone, Default)]
 pub struct Registry {
-    subjects: Vec<Arc<dyn Subject>>,
+    subjects: Vec<Subject>,
 }
 
 impl Registry {
@@ -22,27 +20,27 @@ impl Registry {
     /// # Panics
     /// If a system of that name exists already.
     #[must_use]
-    pub fn with(mut self, subject: impl Into<Box<dyn Subject>>) -> Registry {
+    pub fn with(mut self, subject: impl Into<Subject>) -> Registry {
         let subject = subject.into();
-        assert!(self.get(subject.name()).is_none(), "two systems have the name `{}`", subject.name());
-        self.subjects.push(subject.into());
+        assert!(self.get(subject.name).is_none(), "two systems have the name `{}`", subject.name);
+        self.subjects.push(subject);
         self
     }
 
     /// The system of this name.
     #[must_use]
-    pub fn get(&self, name: &str) -> Option<&dyn Subject> {
-        self.subjects().find(|subject| subject.name() == name)
+    pub fn get(&self, name: &str) -> Option<&Subject> {
+        self.subjects().find(|subject| subject.name == name)
     }
 
     /// All systems.
-    pub fn subjects(&self) -> impl Iterator<Item = &dyn Subject> {
-        self.subjects.iter().map(|subject| &**subject)
+    pub fn subjects(&self) -> impl Iterator<Item = &Subject> {
+        self.subjects.iter()
     }
 
     /// The names of all systems.
     #[must_use]
     pub fn names(&self) -> Vec<&'static str> {
-        self.subjects().map(Subject::name).collect()
+        self.subjects().map(|it| it.name).collect()
     }
 }

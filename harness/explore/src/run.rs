@@ -35,7 +35,7 @@ const TOLD: usize = 2;
 /// What only a run with a trace has.
 pub(crate) struct Traced {
     pub(crate) events: Vec<Record>,
-    /// As [`AnySystem::story`](stormglass_subject::AnySystem::story).
+    /// As [`RealPrograms::story`](crate::real_programs::RealPrograms::story).
     pub(crate) story: Vec<(Time, String)>,
 }
 
@@ -47,7 +47,7 @@ pub(crate) fn run(trial: &Trial, tracing: Tracing, probe: Probe) -> (FinishedRun
     let mut run = match &setup.engine {
         Some(engine) => {
             let _watched = watch();
-            system.run_probed_on(engine.name, plan, tracing, probe)
+            system.run_on(engine.name, plan, tracing, probe)
         }
         None => with_logs(trial, tracing, |logs| {
             fresh_thread::finish(&**system, || {
@@ -76,7 +76,7 @@ pub(crate) fn run(trial: &Trial, tracing: Tracing, probe: Probe) -> (FinishedRun
                     let until = violations
                         .filter(|it| setup.checks.as_ref().is_none_or(|names| names.contains(&it.check)))
                         .find_map(|it| it.at);
-                    story = setup.subject.story(&mut *simulation, until.unwrap_or(Time::MAX));
+                    story = setup.subject.programs.story(&mut *simulation, until.unwrap_or(Time::MAX));
                 }
                 simulation.finish()
             })

@@ -16,14 +16,14 @@ use stormglass_core::random::Seed;
 use stormglass_plan::problem::Problem;
 
 use crate::prepare::search::{Address, Round, is_try};
-use crate::prepare::{Prepared, Trial};
+use crate::prepare::{Case, Trial};
 use crate::report::Report;
 use crate::report::{Remarks, SearchCounts};
 
 /// Each round of the search has a calm run of its own, and lasts for this many seeds: for systems in Rust, and for costly ones.
 const ROUND: [u64; 2] = [512, 64];
 
-impl Prepared {
+impl Case {
     /// The trial of a try; `None` if the seed is an ordinary one.
     pub(crate) fn trial_of_try(&self, seed: Seed) -> Option<Trial> {
         let search = &self.setup.search;

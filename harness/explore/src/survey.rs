@@ -10,36 +10,19 @@ use stormglass_plan::engine::Tracing;
 use stormglass_plan::plan::Plan;
 use stormglass_plan::problem::Problem;
 
-use crate::case::Case;
 use crate::explain::audit::run_catching_panics;
 use crate::prepare::search::Round;
 pub use crate::prepare::survey::{Conducted, Lab, Survey};
-use crate::prepare::survey::{Surveyed, index_of, seed_of};
-use crate::prepare::{Look, PlanSource, Prepared, Trial, Watch};
+use crate::prepare::survey::{index_of, seed_of};
+use crate::prepare::{Case, Look, PlanSource, Trial, Watch};
 use crate::report::Report;
 use crate::resilience::{Experiment, Resilience};
 use crate::sweep::Sweep;
 
-/// The case with the experiments of this survey, and with further warnings.
-#[must_use]
-pub fn with_survey(
-    case: Box<dyn Case>,
-    survey: Option<Box<dyn Survey>>,
-    warnings: &[String],
-) -> Box<dyn Case> {
-    let surveyed = survey.map(|it| Arc::new(Surveyed::new(it)));
-    let own = case.plans().map(|plans| Prepared {
-        surveyed,
-        warnings: [&plans.0.warnings[..], warnings].concat(),
-        ..plans.0.clone()
-    });
-    own.map_or(case, |it| Box::new(it))
-}
-
 /// Whether the case has a survey.
 #[must_use]
-pub fn has_survey(case: &dyn Case) -> bool {
-    case.plans().is_some_and(|plans| plans.0.surveyed.is_some())
+pub fn has_survey(case: &Case) -> bool {
+    case.surveyed.is_some()
 }
 
 /// Whether this is the seed of an experiment.
@@ -53,12 +36,11 @@ pub fn is_experiment(seed: Seed) -> bool {
 /// # Errors
 /// If an experiment has no plan.
 pub fn run_survey(
-    case: &dyn Case,
+    case: &Case,
     jobs: usize,
     each: &mut dyn FnMut(&Resilience, Report) -> ControlFlow<()>,
 ) -> Result<Option<Resilience>, Problem> {
-    let Some((own, surveyed)) = case.plans().and_then(|plans| Some((plans.0, plans.0.surveyed.as_ref()?)))
-    else {
+    let (own, Some(surveyed)) = (case, &case.surveyed) else {
         return Ok(None);
     };
     let Some(mut result) = own.on_own_thread(|| surveyed.survey.begin(&Bench(own, 0))) else {
@@ -88,7 +70,7 @@ fn missing(seed: Seed) -> Problem {
         .help("use the options of the command that has printed this seed")
 }
 
-impl Prepared {
+impl Case {
     /// The trial of an experiment; `None` if the seed is of another kind.
     pub(crate) fn trial_of_experiment(&self, seed: Seed) -> Option<Result<Trial, Problem>> {
         let (surveyed, index) = self.surveyed.as_ref().zip(index_of(seed))?;
@@ -115,7 +97,7 @@ impl Prepared {
 }
 
 /// Runs the plans of the experiment with this index.
-struct Bench<'p>(&'p Prepared, usize);
+struct Bench<'p>(&'p Case, usize);
 
 impl Lab for Bench<'_> {
     fn calm_plan(&self) -> Option<Plan> {

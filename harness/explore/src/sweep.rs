@@ -19,9 +19,9 @@ use stormglass_plan::problem::Problem;
 use stormglass_plan::scenario::Expect;
 use stormglass_subject::Simulation;
 
-use crate::case::Case;
 use crate::explain::audit::{self, Repeatable, audited_briefly, run_catching_panics};
 use crate::explain::timeline::LastSteps;
+use crate::prepare::Case;
 use crate::report::Report;
 use crate::run::{boots, repeat};
 use crate::threads::{channel, spawn_in};
@@ -43,11 +43,7 @@ impl Sweep {
     ///
     /// # Errors
     /// If no plan can be drawn for a seed: the problem of the first such seed.
-    pub fn run(
-        &self,
-        case: &dyn Case,
-        mut each: impl FnMut(Report) -> ControlFlow<()>,
-    ) -> Result<(), Problem> {
+    pub fn run(&self, case: &Case, mut each: impl FnMut(Report) -> ControlFlow<()>) -> Result<(), Problem> {
         self.run_each(case, false, &mut each)
     }
 
@@ -57,7 +53,7 @@ impl Sweep {
     /// As [`Sweep::run`].
     pub fn run_diagnosing(
         &self,
-        case: &dyn Case,
+        case: &Case,
         expect: &Expect,
         each: &mut dyn FnMut(Report) -> ControlFlow<()>,
     ) -> Result<(), Problem> {
@@ -67,12 +63,12 @@ impl Sweep {
     /// Without types, so that it is compiled once.
     fn run_each(
         &self,
-        case: &dyn Case,
+        case: &Case,
         diagnoses: bool,
         each: &mut dyn FnMut(Report) -> ControlFlow<()>,
     ) -> Result<(), Problem> {
         let run = |seed| {
-            let mut result = with_tries(case, Seed(seed), &|seed| audited_briefly(&SeedOf(case, seed)));
+            let mut result = case.with_tries(Seed(seed), &|seed| audited_briefly(&SeedOf(case, seed)));
             result.iter_mut().filter(|_| diagnoses).for_each(|report| case.diagnose(report));
             result
         };
@@ -82,7 +78,7 @@ impl Sweep {
     /// Calls `run` on the workers for each number of `seeds`. If they are grouped, a worker stays with one group. The boots stay with the case.
     pub(crate) fn run_in_order(
         &self,
-        case: &dyn Case,
+        case: &Case,
         is_grouped: bool,
         run: &(dyn Fn(u64) -> Result<Report, Problem> + Sync),
         each: &mut dyn FnMut(Report) -> ControlFlow<()>,
@@ -112,8 +108,8 @@ impl Sweep {
                         handled.into_iter().flatten().for_each(drop);
                     }
                 };
-                let work = move || match case.plans().filter(|plans| plans.0.setup.residents.is_some()) {
-                    Some(plans) => plans.0.on_own_thread(work),
+                let work = move || match case.setup.residents {
+                    Some(_) => case.on_own_thread(work),
                     None => {
                         let _boots = boots::Scope::sharing();
                         work();
@@ -149,25 +145,16 @@ impl Sweep {
     }
 }
 
-/// The report of a seed, or of the first of its tries that fails.
-fn with_tries(
-    case: &dyn Case,
-    seed: Seed,
-    run: &dyn Fn(Seed) -> Result<Report, Problem>,
-) -> Result<Report, Problem> {
-    case.plans().map_or_else(|| run(seed), |plans| plans.0.with_tries(seed, run))
-}
-
 /// Runs a seed, and runs it again if it failed or is in the sample, to verify that both runs are equal.
 ///
 /// # Errors
 /// If no plan can be drawn for the seed.
-pub fn audited(case: &dyn Case, seed: Seed) -> Result<Report, Problem> {
+pub fn audited(case: &Case, seed: Seed) -> Result<Report, Problem> {
     audit::audited(&SeedOf(case, seed))
 }
 
 /// The report with the timeline of its violation, and with what that needs. Reports of a sweep have neither.
-pub fn with_timeline(case: &dyn Case, mut report: Report) -> Report {
+pub fn with_timeline(case: &Case, mut report: Report) -> Report {
     case.diagnose(&mut report);
     let check = report.verdict.check();
     if report.verdict.violation().is_none()
@@ -189,13 +176,13 @@ pub fn with_timeline(case: &dyn Case, mut report: Report) -> Report {
 ///
 /// # Errors
 /// If no plan can be drawn for the seed.
-pub fn traced(case: &dyn Case, seed: Seed, tracing: Tracing) -> Result<Report, Problem> {
+pub fn traced(case: &Case, seed: Seed, tracing: Tracing) -> Result<Report, Problem> {
     let mut report = run_catching_panics(&SeedOf(case, seed), tracing)?;
     report.trace = report.trace.or_else(|| case.trace_until_panic(seed, tracing));
     Ok(report)
 }
 
-struct SeedOf<'c>(&'c dyn Case, Seed);
+struct SeedOf<'c>(&'c Case, Seed);
 
 impl Repeatable for SeedOf<'_> {
     fn seed(&self) -> Seed {

@@ -6,7 +6,7 @@ use stormglass_core::random::Seed;
 use stormglass_plan::fault::{Fault, Hold, Release};
 use stormglass_plan::problem::nearest;
 
-use crate::case::Case;
+use crate::prepare::Case;
 use crate::run::panics::catch_panic;
 
 /// How many seeds are searched for a point.
@@ -16,7 +16,7 @@ const SEEDS: usize = 5;
 /// declare their points, so only a run can show them. Only runs on the kernel are searched.
 #[must_use]
 pub fn unreached_points<'f>(
-    case: &dyn Case,
+    case: &Case,
     faults: impl IntoIterator<Item = &'f Fault>,
     seeds: Range<u64>,
 ) -> Vec<String> {
@@ -52,7 +52,7 @@ pub fn unreached_points<'f>(
     awaited.into_iter().map(warning).collect()
 }
 
-fn points(case: &dyn Case, seed: Seed) -> Option<Vec<&'static str>> {
+fn points(case: &Case, seed: Seed) -> Option<Vec<&'static str>> {
     let (plan, mut simulation) = case.start(seed).ok()?;
     simulation.start_trace();
     while simulation.step(plan.timeline.end) {

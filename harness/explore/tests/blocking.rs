@@ -145,7 +145,7 @@ disk.sync = { constant = "70ms" }
 fault = [{ at = "3s", lasts = "1s", inject.crash = { target = ["n2"], unsynced = "nothing" } }]
 "#;
 
-fn case(script: &str) -> Box<dyn Case> {
+fn case(script: &str) -> Case {
     let scenario = stormglass_files::Source::new("a.toml", SCENARIO.replace("SCRIPT", script))
         .scenario(&["scripted"])
         .unwrap()
@@ -155,7 +155,7 @@ fn case(script: &str) -> Box<dyn Case> {
 }
 
 fn verdict(script: &str) -> Verdict {
-    let report = audited(&*case(script), Seed(1)).unwrap();
+    let report = audited(&case(script), Seed(1)).unwrap();
     assert_eq!(OPEN_ENGINES.get(), 0, "{script}: every engine is dropped");
     report.verdict
 }
@@ -205,7 +205,7 @@ fn a_thread_is_reported_even_if_it_does_nothing() {
 
 #[test]
 fn the_trace_of_a_panic_ends_with_its_step() {
-    let report = traced(&*case("outside"), Seed(1), Tracing::On).unwrap();
+    let report = traced(&case("outside"), Seed(1), Tracing::On).unwrap();
     let last = report.trace.unwrap().records.pop().unwrap();
     assert_eq!((last.address, last.at), (Some(NodeId(2).into()), Time::ZERO + Duration::from_secs(1)));
 }
@@ -213,7 +213,7 @@ fn the_trace_of_a_panic_ends_with_its_step() {
 #[test]
 fn the_log_of_the_disk_shows_every_change() {
     let case = case("files").logging(&"disk".parse().unwrap());
-    let records = traced(&*case, Seed(1), Tracing::On).unwrap().trace.unwrap().records;
+    let records = traced(&case, Seed(1), Tracing::On).unwrap().trace.unwrap().records;
     let lines: Vec<_> =
         records.iter().filter_map(|record| record.text.strip_prefix("TRACE disk: ")).collect();
     let expected = [

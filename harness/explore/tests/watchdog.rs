@@ -83,7 +83,7 @@ fn a_step_that_never_ends_is_reported_with_its_seed() {
     let scenario = scenario.workload(Kv::default()).chaos(Duration::from_secs(1));
     let registry = Registry::new().with(linearizable_kv::<Spinning>());
     let case = registry.get("spinning").unwrap().case(&scenario).unwrap();
-    let report = audited(&*case, Seed(117)).unwrap();
+    let report = audited(&case, Seed(117)).unwrap();
     assert_eq!(report.seed, Seed(117));
     let words = reports.try_recv().expect("the run is reported before it continues");
     assert!(words.starts_with("spinning/mine, seed 117, on kernel: still running after"), "{words}");

@@ -31,14 +31,14 @@ impl Canary {
     /// Finds a planted bug of the system that this scenario finds soon; `None` if there is none. A scenario that expects a violation
     /// needs no canary.
     #[must_use]
-    pub fn find(subject: &dyn Subject, scenario: &Scenario, jobs: usize) -> Option<Canary> {
-        let bugs = if scenario.expect.is_ok() { subject.bugs() } else { &[] };
+    pub fn find(subject: &Subject, scenario: &Scenario, jobs: usize) -> Option<Canary> {
+        let bugs = if scenario.expect.is_ok() { subject.bugs } else { &[] };
         let searches = SEARCHES.iter().flat_map(|&seeds| bugs.iter().map(move |bug| (seeds, bug.name)));
         searches.into_iter().find_map(|(seeds, bug)| {
             let case = subject.case(&with_bug(scenario, bug)).ok()?;
             let mut found = None;
             let sweep =
-                Sweep { seeds: 0..seeds, jobs }.run(&*case, |report| match report.verdict.violation() {
+                Sweep { seeds: 0..seeds, jobs }.run(&case, |report| match report.verdict.violation() {
                     Some(_) => {
                         found = Some(report);
                         ControlFlow::Break(())
@@ -54,9 +54,9 @@ impl Canary {
     ///
     /// # Errors
     /// If it does not find it, or is another run.
-    pub fn check(&self, subject: &dyn Subject, scenario: &Scenario) -> Result<(), FleetError> {
+    pub fn check(&self, subject: &Subject, scenario: &Scenario) -> Result<(), FleetError> {
         let Canary { bug, seed, digest } = self;
-        let report = subject.case(&with_bug(scenario, bug)).and_then(|case| audited(&*case, *seed));
+        let report = subject.case(&with_bug(scenario, bug)).and_then(|case| audited(&case, *seed));
         let found =
             |report: &Report| report.verdict.violation().is_some() && report.digest.to_string() == *digest;
         if report.as_ref().is_ok_and(found) {

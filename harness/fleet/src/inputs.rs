@@ -18,14 +18,14 @@ const NAMED: usize = 5;
 pub(crate) type Inputs = BTreeMap<String, String>;
 
 /// Empty for a system that reads no real files.
-pub(crate) fn of(case: &dyn Case, request: &SweepRequest) -> Inputs {
+pub(crate) fn of(case: &Case, request: &SweepRequest) -> Inputs {
     // A seed whose plan cannot be drawn is reported by the task that contains it.
     let plan = case.is_costly().then(|| case.file(Seed(request.seeds.start)).ok()).flatten();
     plan.as_deref().map(files_of).unwrap_or_default()
 }
 
 /// Returns an error if the inputs differ from those with which the sweep began.
-pub(crate) fn check(began: &Inputs, case: &dyn Case, request: &SweepRequest) -> Result<(), FleetError> {
+pub(crate) fn check(began: &Inputs, case: &Case, request: &SweepRequest) -> Result<(), FleetError> {
     let now = if began.is_empty() { Inputs::new() } else { of(case, request) };
     let changed = began.iter().filter_map(|(path, then)| {
         let now = now.get(path).filter(|&now| now != then)?;

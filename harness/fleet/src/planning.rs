@@ -41,7 +41,7 @@ pub fn begin(
             None => {
                 check_task_seeds(&folder, task_seeds)?;
                 for (index, PlannedSweep { request, .. }) in folder.manifest().sweeps.iter().enumerate() {
-                    inputs::check(&folder.inputs(index)?, &*case(registry, request)?.1, request)?;
+                    inputs::check(&folder.inputs(index)?, &case(registry, request)?.1, request)?;
                 }
                 Ok(folder)
             }
@@ -60,7 +60,7 @@ pub fn begin(
     for planned in &mut manifest.sweeps {
         let (subject, case) = case(registry, &planned.request)?;
         planned.canary = Canary::find(subject, &planned.request.scenario, cores());
-        inputs.push(inputs::of(&*case, &planned.request));
+        inputs.push(inputs::of(&case, &planned.request));
     }
     let folder = Folder::create(folder, &manifest)?;
     folder.write_inputs(&inputs).map(|()| folder)
@@ -108,7 +108,7 @@ fn plan(
             case.engine()
         )));
     }
-    let usual = || seeds_in(TASK_SECONDS, &*case, &request.seeds).next_multiple_of(request.group());
+    let usual = || seeds_in(TASK_SECONDS, &case, &request.seeds).next_multiple_of(request.group());
     let task_seeds = task_seeds.unwrap_or_else(usual);
     Ok(PlannedSweep { request, task_seeds, canary: None })
 }
@@ -117,7 +117,7 @@ fn plan(
 pub(crate) fn case<'r>(
     registry: &'r Registry,
     request: &SweepRequest,
-) -> Result<(&'r dyn Subject, Box<dyn Case>), FleetError> {
+) -> Result<(&'r Subject, Case), FleetError> {
     let scenario = &request.scenario;
     let subject = registry.get(&scenario.system);
     let subject = subject
@@ -131,7 +131,7 @@ pub(crate) fn case<'r>(
     clippy::disallowed_methods,
     reason = "measures real time; it decides how seeds are grouped, not what they do"
 )]
-fn seeds_in(seconds: f64, case: &dyn Case, seeds: &Range<u64>) -> u64 {
+fn seeds_in(seconds: f64, case: &Case, seeds: &Range<u64>) -> u64 {
     let sample = seeds.start..seeds.end.min(seeds.start.saturating_add(SAMPLE));
     let (start, mut runs) = (Instant::now(), 0);
     // A seed whose plan cannot be drawn is reported by the task that contains it.

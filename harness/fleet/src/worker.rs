@@ -10,7 +10,7 @@ use std::time::{Duration, Instant};
 
 use serde::{Deserialize, Serialize};
 use stormglass_core::random::Seed;
-use stormglass_explore::{Registry, Searching, Sweep, is_try, searching};
+use stormglass_explore::{Registry, Searching, Sweep, is_try};
 use stormglass_report::{Summary, Tally};
 
 use crate::folder::RangeOutcome;
@@ -69,12 +69,11 @@ fn run(
     if let Some(canary) = &planned.canary {
         canary.check(subject, scenario)?;
     }
-    inputs::check(&folder.inputs(sweep)?, &*case, &planned.request)?;
+    inputs::check(&folder.inputs(sweep)?, &case, &planned.request)?;
     let mut connected = send(out, &Message::Ready).is_ok();
     let (mut tally, mut digests, mut reported) = (Tally::default(), DefaultHasher::new(), Instant::now());
-    let (case, mut tries) =
-        (searching(case, Seed(planned.request.seeds.start), Searching::Never), Vec::new());
-    let swept = Sweep { seeds, jobs: cores() }.run_diagnosing(&*case, &scenario.expect, &mut |report| {
+    let (case, mut tries) = (case.searching(Seed(planned.request.seeds.start), Searching::Never), Vec::new());
+    let swept = Sweep { seeds, jobs: cores() }.run_diagnosing(&case, &scenario.expect, &mut |report| {
         digests.write_u64(report.digest.0);
         match is_try(report.seed) && scenario.expect.is_ok() {
             true => tries.push(report),

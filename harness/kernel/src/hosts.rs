@@ -11,6 +11,7 @@ use stormglass_core::clock::LocalClock;
 use stormglass_core::commons::Commons;
 use stormglass_core::context::{Context, Effect};
 use stormglass_core::disk::Disk;
+use stormglass_core::operating_system::HasOperatingSystem;
 use stormglass_core::random::{CausalId, Draws, Purpose};
 use stormglass_core::reach::Reach;
 use stormglass_core::real::Real;
@@ -131,7 +132,7 @@ impl<S: System> Hosts<S> {
             });
         }
         let mut operating_systems = UserValues(Vec::new());
-        if S::OPERATING_SYSTEM {
+        if S::HAS_OS {
             operating_systems.resize_with(nodes.len(), OperatingSystem::new);
         }
         let (mut timers, mut inputs) = (Vec::with_capacity(hosts), Vec::with_capacity(hosts));
@@ -178,7 +179,7 @@ impl<S: System> Hosts<S> {
         step: impl FnOnce(&mut S::Node, &mut Context<'_, S>),
     ) {
         let mut node = &mut self.nodes[host as usize];
-        if S::OPERATING_SYSTEM && node.is_none() {
+        if S::HAS_OS && node.is_none() {
             node = &mut self.operating_systems[host as usize].killed;
         }
         if let Some(node) = node {
@@ -187,7 +188,7 @@ impl<S: System> Hosts<S> {
             let draws = Draws::new(id, Purpose::Node);
             let cx = Context::new(now, machine.clock.local(), draws, &mut machine.disk, effects);
             let mut cx = cx.with_reach(&mut self.common.0.reach);
-            if S::OPERATING_SYSTEM {
+            if S::HAS_OS {
                 cx = cx.with_commons(&mut self.common.0.commons);
             }
             step(node, &mut cx);
@@ -211,7 +212,7 @@ impl<S: System> Hosts<S> {
             let draws = Draws::new(id, Purpose::Node);
             let cx = Context::new(now, machine.clock.local(), draws, &mut machine.disk, effects);
             let mut cx = cx.with_reach(&mut self.common.0.reach);
-            if S::OPERATING_SYSTEM {
+            if S::HAS_OS {
                 cx = cx.with_commons(&mut self.common.0.commons);
             }
             step(&mut state.client, &mut cx);
@@ -287,7 +288,7 @@ impl<S: System> Hosts<S> {
         self.disarm_crash(host);
         if let Some(node) = self.nodes.get_mut(host as usize) {
             *node = None;
-            self.common.0.commons.stopped.extend(S::OPERATING_SYSTEM.then_some(host as usize));
+            self.common.0.commons.stopped.extend(S::HAS_OS.then_some(host as usize));
         }
         self.common.0.activity[host as usize].gate = Gate::Down;
         self.timers[host as usize].clear();

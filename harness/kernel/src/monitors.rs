@@ -5,7 +5,8 @@ use stormglass_core::coverage::Coverage;
 use stormglass_core::figure::Figure;
 use stormglass_core::history::Retractions;
 use stormglass_core::monitor::Monitor;
-use stormglass_core::reach::Subject;
+use stormglass_core::operating_system::HasOperatingSystem;
+use stormglass_core::reach::Reachable;
 use stormglass_core::system::System;
 use stormglass_core::verdict::Verdict;
 use stormglass_plan::plan::Plan;
@@ -52,7 +53,7 @@ impl<S: System> Monitors<S> {
         let (mut running, mut findings) = (UserValues(system.monitors()), Findings::default());
         let mut index = 0;
         while let Some(monitor) = running.get(index) {
-            let is_needed = S::OPERATING_SYSTEM || monitor.name() == LIMITS;
+            let is_needed = S::HAS_OS || monitor.name() == LIMITS;
             match findings.counts(monitor.name(), plan) || is_needed || monitor.retractions().is_some() {
                 true => index += 1,
                 false => drop(running.remove(index)),
@@ -145,8 +146,8 @@ impl<S: System> Monitors<S> {
         let name = self.running[index].name();
         let is_limit = matches!(&verdict, Verdict::Unknown(undecided) if undecided.check == LIMITS);
         self.findings.is_at_limit |= is_limit;
-        let only_watches_limits = S::OPERATING_SYSTEM && self.findings.muted.contains(&name);
-        if S::CONTINUING_CHECKS.contains(&name)
+        let only_watches_limits = S::HAS_OS && self.findings.muted.contains(&name);
+        if S::OPERATING_SYSTEM.is_some_and(|os| os.continues_after_violation(name))
             && !only_watches_limits
             && self.findings.verdicts.len() < MAX_VERDICTS
         {
@@ -210,7 +211,7 @@ impl<S: System> Monitors<S> {
 /// A monitor returns its conditions among its figures.
 fn take_conditions(figures: &mut Vec<Figure>, counts: &mut Counts) {
     let conditions = figures.extract_if(.., |figure| figure.is_condition);
-    counts.reached.extend(conditions.map(|it| (Subject::Condition, it.name, it.value > 0.0)));
+    counts.reached.extend(conditions.map(|it| (Reachable::Condition, it.name, it.value > 0.0)));
 }
 
 fn set_readers(

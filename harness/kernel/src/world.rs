@@ -17,6 +17,7 @@ use stormglass_core::context::Effect;
 use stormglass_core::counts::Counts;
 use stormglass_core::history::History;
 use stormglass_core::id::{Address, ClientId, NodeId};
+use stormglass_core::operating_system::HasOperatingSystem;
 
 use stormglass_core::milestone::Milestone;
 use stormglass_core::random::CausalId;
@@ -203,7 +204,7 @@ impl<S: System> World<S> {
             Event::Timer { host, timer } => self.timer_due(host, timer, key),
             Event::Control(event) => self.process_control(event, id),
         }
-        if S::OPERATING_SYSTEM && !self.observations.is_empty() {
+        if S::HAS_OS && !self.observations.is_empty() {
             self.update_roles();
         }
         self.direct(false);
@@ -231,7 +232,7 @@ impl<S: System> World<S> {
                 self.control().restart_early(fault as usize, host, id);
             }
             ControlEvent::Change { change } => self.control().change_due(change, id),
-            ControlEvent::Woken { host } if S::OPERATING_SYSTEM => self.notify(host, id, HostEvent::Woken),
+            ControlEvent::Woken { host } if S::HAS_OS => self.notify(host, id, HostEvent::Woken),
             ControlEvent::Quiet => self.control().begin_quiet(id),
             ControlEvent::Script if S::SCRIPT.is_some() => self.script_steps().on_time(),
             ControlEvent::Woken { .. } | ControlEvent::Script | ControlEvent::Removed => {}

@@ -4,6 +4,7 @@ mod scripted;
 
 use stormglass_core::facts::Facts;
 use stormglass_core::numbered::sort_by_key;
+use stormglass_core::operating_system::HasOperatingSystem;
 use stormglass_core::random::{Purpose, Seed};
 use stormglass_core::settings::DrawnSetting;
 use stormglass_core::sorted::SortedSet;
@@ -69,7 +70,7 @@ where
         mixed_settings: system.mixed_settings(),
         leaders,
         checksums: system.checksum().is_some(),
-        has_conditions: S::OPERATING_SYSTEM && !system.conditions().is_empty(),
+        has_conditions: S::HAS_OS && !system.conditions().is_empty(),
         buggify_points: system.buggify_points(),
         facts: Facts::of::<S>(),
         survives: &|nodes| system.survives(nodes),

@@ -17,7 +17,7 @@ use stormglass_console::invocation::TEST_ARGUMENTS;
 use stormglass_console::plain_test::PlainTest;
 use stormglass_console::test_sweep::{Found, TestSweep, effort, variable, warn_about};
 use stormglass_console::watchdog::start_watchdog;
-use stormglass_explore::{Registry, Report, Subject, unreached_points};
+use stormglass_explore::{Registry, Report, unreached_points};
 use stormglass_plan::scenario::Scenario;
 use stormglass_story::reach::Reached;
 use stormglass_story::result::Tally;
@@ -57,10 +57,10 @@ pub(crate) fn outcome(
     if let Some(case) = subject.and_then(|subject| subject.case(&scenario).ok()) {
         let faults = scenario.faults.iter().map(|fault| &fault.inject);
         warn_about(&scenario, case.warnings());
-        warn_about(&scenario, &unreached_points(&*case, faults, scenario.seed_range()));
+        warn_about(&scenario, &unreached_points(&case, faults, scenario.seed_range()));
     }
     // The warnings of the case include these.
-    drop(subject.map(Subject::migrations).unwrap_or_default().apply_to_scenario(&mut scenario));
+    drop(subject.map(|it| it.migrations.clone()).unwrap_or_default().apply_to_scenario(&mut scenario));
     let test = PlainTest::new(registry, &scenario);
     if variable("STORMGLASS_SEED")?.is_none() {
         test.run_kept().map_err(|page| format!("\n{page}"))?;
@@ -70,7 +70,7 @@ pub(crate) fn outcome(
     let Some(Found { scenario, report, .. }) = build::judge(sweep, &scenario)? else { return Ok(()) };
     let case = subject.and_then(|subject| subject.case(&scenario).ok()).expect("the scenario has just run");
     let help = advice(&report).map(|advice| format!("\n\nhelp: {advice}")).unwrap_or_default();
-    Err(format!("\n{}{help}", test.explain(&scenario, &*case, &report, effort()?)))
+    Err(format!("\n{}{help}", test.explain(&scenario, &case, &report, effort()?)))
 }
 
 /// Whether the environment replaces the sweep of a test with a command.

@@ -75,10 +75,11 @@ mod upgrade;
 
 pub use stormglass_cli::{App, Library};
 pub use stormglass_core::prelude;
-pub use stormglass_explore::{AvailabilityModel, Registry, SystemUnderTest, linearizable_kv};
+pub use stormglass_explore::{Registry, SystemUnderTest, linearizable_kv};
 #[cfg(feature = "hosts")]
 pub use stormglass_hosts::{Hosts, hosts};
 pub use stormglass_plan::scenario::Scenario;
+pub use stormglass_regions::AvailabilityModel;
 pub use stormglass_sim::{Journal, Sim, sim};
 pub use stormglass_subject::{Migrations, NameKind};
 pub use upgrade::Upgrade;

@@ -179,14 +179,6 @@ impl<Old: System, New: System<Op = Old::Op, Ret = Old::Ret>> System for Upgrade<
         None
     }
 
-    fn ports(_message: &Json) -> Option<[u16; 2]> {
-        None
-    }
-
-    fn refusal(_message: &Json) -> Option<Json> {
-        None
-    }
-
     fn has_payload(_message: &Json) -> bool {
         true
     }
@@ -272,14 +264,6 @@ impl<Old: System, New: System<Op = Old::Op, Ret = Old::Ret>> Node<Upgrade<Old, N
         either!(self, |node, cx| node.on_host_event(event, cx));
     }
 
-    fn take_disturbed_calls(&mut self) -> u64 {
-        either!(self, |node| node.take_disturbed_calls())
-    }
-
-    fn digest(&self) -> u64 {
-        either!(self, |node| node.digest())
-    }
-
     fn awaits(&self) -> Option<Awaited> {
         either!(self, |node| node.awaits())
     }
@@ -303,10 +287,6 @@ impl<Old: System, New: System<Op = Old::Op, Ret = Old::Ret>> Client<Upgrade<Old,
 
     fn on_host_event(&mut self, event: HostEvent, cx: &mut Cx<'_, Old, New>) {
         either!(self, |client, cx| client.on_host_event(event, cx));
-    }
-
-    fn digest(&self) -> u64 {
-        either!(self, |client| client.digest())
     }
 
     fn on_invoke(&mut self, op: Old::Op, cx: &mut Cx<'_, Old, New>) {

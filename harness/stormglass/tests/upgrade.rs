@@ -91,7 +91,7 @@ fn execute<S: System>(op: KvOp, name: &str, cx: &mut Context<'_, S>) -> KvRet {
     ret
 }
 
-fn verdict(subject: impl Into<Box<dyn Subject>>) -> Verdict {
+fn verdict(subject: impl Into<Subject>) -> Verdict {
     let text = "name = 'upgrade'\nabout = 'An upgrade.'\nsystem = 'upgrade'\ncluster.nodes = 1\nworkload.kv.keys = 20";
     let scenario = Source::new("upgrade.toml", text).scenario(&["upgrade"]).unwrap();
     let scenario = scenario.version("new", [("upgraded", true)]).change(Change::restart(

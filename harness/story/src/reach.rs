@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use serde::Serialize;
-use stormglass_core::reach::Subject;
+use stormglass_core::reach::Reachable;
 use stormglass_explore::sweep::ABORT;
 use stormglass_plan::scenario::Scenario;
 
@@ -34,10 +34,10 @@ impl Reached {
         let mut reached = Reached { uncounted_runs, ..Reached::default() };
         for ((subject, name), &runs) in &tally.totals.reached {
             match subject {
-                Subject::Condition => _ = reached.conditions.insert(name.clone(), runs),
+                Reachable::Condition => _ = reached.conditions.insert(name.clone(), runs),
                 _ if scenario.nemesis.is_none() => {}
-                Subject::Point => _ = reached.points.insert(name.clone(), runs),
-                Subject::UnlistedPoint => reached.unlisted_points.push(name.clone()),
+                Reachable::Point => _ = reached.points.insert(name.clone(), runs),
+                Reachable::UnlistedPoint => reached.unlisted_points.push(name.clone()),
             }
         }
         reached

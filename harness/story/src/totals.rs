@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use serde::{Deserialize, Serialize};
 use stormglass_core::counts::Counts;
 use stormglass_core::evidence::{Evidence, Finding};
-use stormglass_core::reach::Subject;
+use stormglass_core::reach::Reachable;
 use stormglass_explore::Report;
 use stormglass_explore::report::SearchCounts;
 use stormglass_plan::diagnosis::BeyondPromise;
@@ -25,7 +25,7 @@ pub struct Totals {
     pub evidence: BTreeMap<Evidence, Findings>,
     /// For each condition and point, the number of runs that have reached it.
     #[serde(with = "pairs")]
-    pub reached: BTreeMap<(Subject, String), u64>,
+    pub reached: BTreeMap<(Reachable, String), u64>,
     /// The code of real programs, by what is counted and how much there is of it.
     #[serde(with = "pairs")]
     pub code: BTreeMap<(String, u32), Visits>,

@@ -1,13 +1,18 @@
 //! A system with the settings of one scenario or plan.
 
+use std::collections::BTreeSet;
+use std::ops::Range;
+use std::rc::Rc;
 use std::sync::Arc;
 
 use stormglass_core::facts::Facts;
-use stormglass_core::history::History;
+use stormglass_core::history::{History, Operation, OperationId, Outcome};
+use stormglass_core::operating_system::HasOperatingSystem;
 use stormglass_core::random::Seed;
 use stormglass_core::real::Real;
 use stormglass_core::system::{Role, System};
-use stormglass_core::time::Duration;
+use stormglass_core::time::{Duration, Time};
+use stormglass_core::verdict::Verdict;
 use stormglass_kernel::MonitoredRun;
 
 use stormglass_plan::engine::Tracing;
@@ -17,19 +22,80 @@ use stormglass_plan::problem::Problem;
 use stormglass_plan::scenario::Scenario;
 use stormglass_plan::workload::Operations;
 
-use crate::any_system::ConfiguredSystem;
-use crate::engines::Runners;
-use crate::evaluation::Evaluation;
-use crate::history::HistoryCopier;
+use crate::history::{ClientHistory, HistoryCopier};
 use crate::simulation::{FinishedRun, Simulation};
+use crate::system_under_test::SystemUnderTest;
 
-/// A system with its settings.
+/// A system with its settings, ready to run.
+pub trait ConfiguredSystem: Send + Sync {
+    /// Draws the plan for one seed of a scenario. The seed may also draw settings that the scenario does not set. These
+    /// are saved in the plan, and the plan must run on a system with the same settings.
+    ///
+    /// # Errors
+    /// If the scenario contradicts itself, or its workload does not fit this system.
+    fn draw(&self, scenario: &Scenario, seed: Seed) -> Result<Plan, Problem>;
+
+    /// Checks that the system can run on the cluster of a plan, and execute its changes there.
+    ///
+    /// # Errors
+    /// If it cannot.
+    fn check_cluster(&self, plan: &Plan) -> Result<(), Problem>;
+
+    /// Adds the figures of the system to a run, and the verdicts of those judges of whole runs whose names are `wanted`.
+    fn evaluate(&self, plan: &Plan, run: &mut FinishedRun, wanted: &dyn Fn(&str) -> bool);
+
+    /// Runs the judges of histories whose names are `wanted`, and returns the verdicts that are not ok.
+    fn judge(&self, history: &dyn ClientHistory, wanted: &dyn Fn(&str) -> bool) -> Vec<Verdict>;
+
+    /// The acknowledged writes that were lost, according to reads after `settled`.
+    fn lost_writes(&self, history: &dyn ClientHistory, settled: Time) -> BTreeSet<OperationId>;
+
+    /// The acknowledged writes that reads during this time show to be missing, whatever later reads return.
+    fn writes_missing_in(&self, history: &dyn ClientHistory, span: Range<Time>) -> BTreeSet<OperationId>;
+
+    /// Whether the system promises that a check holds after the loss of data in a run that has exceeded its budget.
+    fn holds_after_loss(&self, plan: &Plan, run: &FinishedRun, check: &str) -> bool;
+
+    /// What its system states about itself.
+    fn facts(&self) -> Facts;
+
+    /// Whether a check measures how long clients wait.
+    fn judges_waits(&self) -> bool;
+
+    /// The roles that its nodes can have with these settings.
+    fn roles(&self) -> Vec<Role>;
+
+    /// The `buggify` points that plans can turn on with these settings.
+    fn buggify_points(&self) -> Vec<&'static str>;
+
+    /// The time in which it promises to recover after faults, while `stopped` of `nodes` nodes have stopped permanently.
+    fn recovers_within(&self, nodes: usize, stopped: usize) -> Option<Duration>;
+
+    /// Whether its budget lets a fault destroy the data of any node of this plan.
+    fn may_lose_a_copy(&self, plan: &Plan) -> bool;
+
+    /// The function that copies its histories to another thread; `None` if its runs stay on the thread of the caller.
+    fn history_copier(&self) -> Option<HistoryCopier>;
+
+    /// Starts a run in the kernel.
+    fn start(&self, plan: &Arc<Plan>, tracing: Tracing) -> Box<dyn Simulation>;
+
+    /// Whether runs on this engine can be observed and forked.
+    fn can_probe(&self, engine: &str) -> bool;
+
+    /// Runs a plan on an engine other than the kernel. The probe has no effect without [`ConfiguredSystem::can_probe`].
+    ///
+    /// # Panics
+    /// If the system has no engine of this name.
+    fn run_on(&self, engine: &str, plan: &Arc<Plan>, tracing: Tracing, probe: Probe) -> FinishedRun;
+}
+
+#[derive(Clone)]
 pub(crate) struct Configured<S: System> {
     pub(crate) system: S,
     /// The versions in which changes restart nodes, by name.
     pub(crate) versions: Vec<(String, S)>,
-    pub(crate) evaluation: Arc<Evaluation<S>>,
-    pub(crate) runners: Arc<Runners<S>>,
+    pub(crate) tested: Arc<SystemUnderTest<S>>,
 }
 
 impl<S: System> Configured<S> {
@@ -37,7 +103,7 @@ impl<S: System> Configured<S> {
     fn needs_all_monitors(&self, plan: &Plan) -> bool {
         plan.checks
             .as_ref()
-            .is_some_and(|named| self.evaluation.reads_figures(named) || plan.availability.is_some())
+            .is_some_and(|named| self.tested.evaluation.reads_figures(named) || plan.availability.is_some())
     }
 }
 
@@ -53,7 +119,6 @@ fn with_all_checks(plan: &Arc<Plan>) -> Arc<Plan> {
     Arc::new(Plan { checks: None, ..Plan::clone(plan) })
 }
 
-#[deny(clippy::missing_trait_methods)]
 impl<S: System> ConfiguredSystem for Configured<S>
 where
     S::Op: Operations,
@@ -72,19 +137,30 @@ where
     }
 
     fn evaluate(&self, plan: &Plan, run: &mut FinishedRun, wanted: &dyn Fn(&str) -> bool) {
-        self.evaluation.add_to(&self.system, plan, run, wanted);
+        self.tested.evaluation.add_to(&self.system, plan, run, wanted);
+    }
+
+    fn judge(&self, history: &dyn ClientHistory, wanted: &dyn Fn(&str) -> bool) -> Vec<Verdict> {
+        let history = typed::<S>(history);
+        verdicts(&self.tested.judge_names, wanted, &|index| (self.tested.judges[index].judge)(history))
+    }
+
+    fn lost_writes(&self, history: &dyn ClientHistory, settled: Time) -> BTreeSet<OperationId> {
+        let losses = self.tested.evaluation.losses.as_ref();
+        losses.map(|losses| losses(typed::<S>(history), settled)).unwrap_or_default()
+    }
+
+    fn writes_missing_in(&self, history: &dyn ClientHistory, span: Range<Time>) -> BTreeSet<OperationId> {
+        let Some(losses) = &self.tested.evaluation.losses else { return BTreeSet::new() };
+        let outcome = |one: &Operation<S::Op, S::Ret>| match one.completed {
+            Some(completed) if completed.at < span.end => one.outcome.clone(),
+            _ => Outcome::Info("it had not completed yet".into()),
+        };
+        losses(&typed::<S>(history).map(|one| one.op.clone(), outcome), span.start)
     }
 
     fn holds_after_loss(&self, plan: &Plan, run: &FinishedRun, check: &str) -> bool {
-        self.evaluation.holds_after_loss(&self.system, plan, run, check)
-    }
-
-    fn copies(&self) -> bool {
-        S::COPIES
-    }
-
-    fn is_costly(&self) -> bool {
-        S::COSTLY
+        self.tested.evaluation.holds_after_loss(&self.system, plan, run, check)
     }
 
     fn facts(&self) -> Facts {
@@ -92,19 +168,15 @@ where
     }
 
     fn judges_waits(&self) -> bool {
-        self.evaluation.judges_waits()
+        self.tested.evaluation.judges_waits()
     }
 
-    fn roles(&self) -> Option<Vec<Role>> {
-        Some(self.system.configured_roles())
+    fn roles(&self) -> Vec<Role> {
+        self.system.configured_roles()
     }
 
     fn buggify_points(&self) -> Vec<&'static str> {
         self.system.buggify_points()
-    }
-
-    fn promises_recovery(&self, nodes: usize, stopped: usize) -> bool {
-        self.system.recovers_within(nodes, stopped).is_some()
     }
 
     fn recovers_within(&self, nodes: usize, stopped: usize) -> Option<Duration> {
@@ -118,28 +190,48 @@ where
     }
 
     fn history_copier(&self) -> Option<HistoryCopier> {
-        (!self.system.allows(Real::Randomness)).then_some(|history| {
-            let typed = history.as_any().downcast_ref::<History<S::Op, S::Ret>>();
-            Box::new(typed.expect("the history is of this system").clone())
-        })
+        (!self.system.allows(Real::Randomness)).then_some(|history| Box::new(typed::<S>(history).clone()))
     }
 
     fn start(&self, plan: &Arc<Plan>, tracing: Tracing) -> Box<dyn Simulation> {
-        let mut run = MonitoredRun::with_monitors(&self.system, plan, tracing, self.needs_all_monitors(plan));
-        run.world_mut().set_versions(self.versions.clone());
-        Box::new(run)
-    }
-
-    fn run_on(&self, engine: &str, plan: &Arc<Plan>, tracing: Tracing) -> FinishedRun {
-        self.run_probed_on(engine, plan, tracing, Probe::default())
+        if S::HAS_OS
+            && let Some(wrap) = self.tested.wrap_runs
+        {
+            let (system, plan) = (self.clone(), plan.clone());
+            return wrap(Rc::new(move || start(&system, &plan, tracing)));
+        }
+        start(self, plan, tracing)
     }
 
     fn can_probe(&self, engine: &str) -> bool {
-        self.runners.can_probe(engine)
+        self.tested.runners.can_probe(engine)
     }
 
-    fn run_probed_on(&self, engine: &str, plan: &Arc<Plan>, tracing: Tracing, probe: Probe) -> FinishedRun {
+    fn run_on(&self, engine: &str, plan: &Arc<Plan>, tracing: Tracing, probe: Probe) -> FinishedRun {
         let plan = if self.needs_all_monitors(plan) { &with_all_checks(plan) } else { plan };
-        self.runners.run(engine, &self.system, plan, tracing, probe).into()
+        self.tested.runners.run(engine, &self.system, plan, tracing, probe).into()
     }
+}
+
+fn start<S: System<Op: Operations>>(
+    it: &Configured<S>,
+    plan: &Arc<Plan>,
+    tracing: Tracing,
+) -> Box<dyn Simulation> {
+    let mut run = MonitoredRun::with_monitors(&it.system, plan, tracing, it.needs_all_monitors(plan));
+    run.world_mut().set_versions(it.versions.clone());
+    Box::new(run)
+}
+
+fn verdicts(names: &[&str], wanted: &dyn Fn(&str) -> bool, judge: &dyn Fn(usize) -> Verdict) -> Vec<Verdict> {
+    (0..names.len())
+        .filter(|&index| wanted(names[index]))
+        .map(judge)
+        .filter(|verdict| !verdict.is_ok())
+        .collect()
+}
+
+/// The typed history of a run of this system.
+pub(crate) fn typed<S: System>(history: &dyn ClientHistory) -> &History<S::Op, S::Ret> {
+    history.as_any().downcast_ref().expect("a system only judges histories of its own runs")
 }

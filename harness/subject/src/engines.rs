@@ -59,11 +59,13 @@ pub struct EngineSet {
     /// Whether the kernel can run the system.
     pub kernel: bool,
     others: Vec<EngineInfo>,
+    /// Why no other engine can run it, if none can.
+    pub why_no_other: Option<&'static str>,
 }
 
 impl EngineSet {
     pub(crate) const fn new(system: &'static str) -> EngineSet {
-        EngineSet { system, kernel: true, others: Vec::new() }
+        EngineSet { system, kernel: true, others: Vec::new(), why_no_other: None }
     }
 
     /// The names of the engines, the default one first.
@@ -83,7 +85,11 @@ impl EngineSet {
             return Ok(None);
         }
         let Some(engine) = self.others.iter().find(|engine| engine.name == name) else {
-            return Err(unknown_engine(name, self.system, &self.names()));
+            let problem = unknown_engine(name, self.system, &self.names());
+            return Err(match self.why_no_other {
+                Some(why) => problem.help(why),
+                None => problem,
+            });
         };
         match engine.unavailable {
             Some(why) => Err(Problem::new("engine", format!("{name} cannot run: {why}"))),
@@ -151,8 +157,7 @@ impl<S: System> Runners<S> {
 }
 
 /// The error for an unknown engine, with help for known causes.
-#[must_use]
-pub fn unknown_engine(name: &str, system: &str, names: &[&str]) -> Problem {
+fn unknown_engine(name: &str, system: &str, names: &[&str]) -> Problem {
     let problem = Problem::unknown("engine", "engine", name, names);
     match name {
         KERNEL => problem.help(format!(

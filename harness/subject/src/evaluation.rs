@@ -6,11 +6,12 @@ use stormglass_availability::Measures;
 use stormglass_core::cluster::Cluster;
 use stormglass_core::counts::Counts;
 use stormglass_core::figure::Figure;
-use stormglass_core::history::{History, OperationId};
+use stormglass_core::history::OperationId;
 use stormglass_core::system::System;
 use stormglass_core::verdict::Verdict;
 use stormglass_plan::plan::Plan;
 
+use crate::configured::typed;
 use crate::judge::{CheckInfo, Losses};
 use crate::judgement::Judgement;
 use crate::recovery_objective::{Recoveries, RecoveryObjective};
@@ -111,7 +112,7 @@ struct OfSystem<'e, S: System>(&'e Evaluation<S>, &'e S);
 
 impl<S: System> Steps for OfSystem<'_, S> {
     fn revealed_losses(&self, plan: &Plan, run: &FinishedRun) -> Option<BTreeSet<OperationId>> {
-        let history = typed::<S>(run);
+        let history = typed::<S>(&*run.history);
         if self.0.measured_figures.is_none() && history.reported_losses().is_none() && !self.0.judges_waits()
         {
             return None;
@@ -207,7 +208,7 @@ fn whole_run<'r, S: System>(
         system,
         plan,
         cluster,
-        history: typed::<S>(run),
+        history: typed::<S>(&*run.history),
         injected_faults: &run.injected_faults,
         downs: &run.downs,
         figures: &[],
@@ -225,9 +226,4 @@ fn correct_losses(figures: &mut [Figure], measures: &Measures) {
             (worst.value, worst.about) = (measured.value, measured.about);
         }
     }
-}
-
-/// The typed history of a run of this system.
-fn typed<S: System>(run: &FinishedRun) -> &History<S::Op, S::Ret> {
-    run.history.as_any().downcast_ref().expect("a system only judges histories of its own runs")
 }

@@ -1,7 +1,7 @@
 //! Type-erased systems under test.
 //!
 //! The kernel is generic over the system, because its event loop must be fast. Everything above it (sweeps,
-//! minimization, blame, reports, commands) uses trait objects, so it is compiled only once for all systems. This crate
+//! minimization, blame, reports, commands) knows no types of a system, so it is compiled only once for all systems. This crate
 //! connects the two:
 //!
 //! ```text
@@ -42,7 +42,8 @@ pub mod log_lines;
 pub mod vocabulary;
 pub mod service_counts;
 
-pub use any_system::{AnySystem, ConfiguredSystem};
+pub use any_system::AnySystem;
+pub use configured::ConfiguredSystem;
 pub use engines::{AddEngines, EngineInfo, EngineSet, KernelOnly};
 #[doc(hidden)]
 pub use evaluation::WARNED;
@@ -56,7 +57,7 @@ pub use migrations::{Migrations, NameKind};
 pub use recovers::streams::{EVERY_KIND, Streams};
 pub use recovery_objective::RecoveryObjective;
 pub use serving::Absence;
-pub use simulation::{FinishedRun, Simulation};
+pub use simulation::{FinishedRun, Simulation, Start};
 pub use stormglass_availability::Measures;
 pub use system_under_test::{SystemUnderTest, linearizable_kv, lost_kv_writes};
 pub use whole_run::WholeRun;

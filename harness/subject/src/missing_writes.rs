@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 use std::ops::Range;
 
 use crate::judge::AVAILABILITY;
-use crate::{AnySystem, FinishedRun, due_operations};
+use crate::{AnySystem, ConfiguredSystem, FinishedRun, due_operations};
 use stormglass_core::counts::Counts;
 use stormglass_core::coverage::Coverage;
 use stormglass_core::evidence::{Finding, Topic};
@@ -26,7 +26,8 @@ const ON_THEIR_WAY: Duration = Duration::from_secs(1);
 /// A run in which writes may be missing.
 pub struct MissingWrites<'r> {
     /// The system.
-    pub subject: &'r dyn AnySystem,
+    pub subject: &'r AnySystem,
+    pub system: &'r dyn ConfiguredSystem,
     /// The plan.
     pub plan: &'r Plan,
     /// The run.
@@ -51,13 +52,13 @@ impl MissingWrites<'_> {
     /// The lost writes that reads reveal: at the end of the run, during each absence of nodes, and after one that may have destroyed data.
     #[must_use]
     pub fn revealed(&self) -> BTreeSet<OperationId> {
-        let MissingWrites { subject, plan, run, outline, .. } = *self;
-        let mut lost = subject.lost_writes(&*run.history, plan.timeline.settle);
-        for absence in self.absences().filter(|it| subject.finds_losses() && !it.nodes.is_empty()) {
+        let MissingWrites { subject, system, plan, run, outline, .. } = *self;
+        let mut lost = system.lost_writes(&*run.history, plan.timeline.settle);
+        for absence in self.absences().filter(|it| subject.finds_losses && !it.nodes.is_empty()) {
             let (from, until) = (absence.span.start, absence.span.end);
             let end = if self.is_destroyed(&absence) { Time::MAX } else { until };
             let reads = from + ON_THEIR_WAY.min(until.since(from) / 2)..end;
-            lost.extend(subject.writes_missing_in(&*run.history, reads).into_iter().filter(|&id| {
+            lost.extend(system.writes_missing_in(&*run.history, reads).into_iter().filter(|&id| {
                 let write = outline.operation(id);
                 write.completed.is_some_and(|completed| completed.at <= from)
                     && write.server.is_none_or(|server| absence.nodes.contains(&server))
@@ -165,7 +166,7 @@ impl MissingWrites<'_> {
             is_read: !matches!(op, KvOp::Write { .. }),
             at,
         };
-        if let Some(history) = self.subject.key_values(&*self.run.history) {
+        if let Some(history) = (self.subject.key_values)(&*self.run.history) {
             let succeeded = history.operations().iter();
             let succeeded =
                 succeeded.filter(|it| it.outcome.ok().is_some_and(|&it| it != KvRet::Swapped(false)));

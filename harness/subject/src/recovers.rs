@@ -65,7 +65,7 @@ pub fn judge(system: &dyn ConfiguredSystem, plan: &Plan, run: &FinishedRun, outl
     }
     // With too many nodes stopped permanently, the system promises nothing.
     let (nodes, stopped) = (plan.cluster.nodes().len(), recovery.stopped.len());
-    if !system.promises_recovery(nodes, stopped) {
+    if system.recovers_within(nodes, stopped).is_none() {
         return Judgement::new(Verdict::Ok, coverage.judged_at_most(0));
     }
     let within = system.recovers_within(nodes, stopped).unwrap_or(Duration::MAX);

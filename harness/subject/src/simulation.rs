@@ -1,5 +1,6 @@
 //! A run in progress, and its result.
 
+use std::rc::Rc;
 use std::sync::Arc;
 
 use stormglass_availability::{Down, Leadership};
@@ -25,6 +26,9 @@ use stormglass_plan::workload::Operations;
 
 use crate::history::ClientHistory;
 
+/// Starts the same run again and again.
+pub type Start = Rc<dyn Fn() -> Box<dyn Simulation>>;
+
 /// A run in the kernel that can be paused, copied, forked and inspected.
 pub trait Simulation {
     /// Processes the next event until `limit`; returns `false` if there is none.
@@ -48,22 +52,18 @@ pub trait Simulation {
     /// Returns a copy, which continues exactly like the original.
     ///
     /// # Panics
-    /// If the system cannot be copied: see [`ConfiguredSystem::copies`](crate::ConfiguredSystem::copies).
+    /// If the system cannot be copied: see [`System::COPIES`].
     fn copy(&self) -> Box<dyn Simulation>;
 
     /// Continues with another plan, which [agrees](stormglass_plan::plan::Plan::agrees_until) with the present one until after the
     /// present time. The result equals that of the other plan from the start.
     ///
     /// # Errors
-    /// If the plans do not agree that long, or the simulation cannot change its plan. It is then unchanged.
-    fn continue_with(&mut self, _plan: &Plan) -> Result<(), Problem> {
-        Err(Problem::new("", "this simulation cannot change its plan"))
-    }
+    /// If the plans do not agree that long. It is then unchanged.
+    fn continue_with(&mut self, plan: &Plan) -> Result<(), Problem>;
 
     /// The verdicts of monitors so far, if the simulation tells them.
-    fn verdicts(&self) -> &[Verdict] {
-        &[]
-    }
+    fn verdicts(&self) -> &[Verdict];
 
     /// Makes all later random choices different, depending on `salt`.
     fn fork(&mut self, salt: u64);
@@ -108,83 +108,49 @@ pub trait Simulation {
     fn clock(&self, address: Address) -> Option<LocalClock>;
 
     /// A hash of all events so far, if the simulation keeps one.
-    fn digest(&self) -> Option<Digest> {
-        None
-    }
+    fn digest(&self) -> Option<Digest>;
 
     /// The points that hosts have passed since the trace began.
-    fn points(&self) -> &[&'static str] {
-        &[]
-    }
+    fn points(&self) -> &[&'static str];
 
     /// The disk of a node, also while it is down; `None` if there is no such node.
-    fn disk(&self, _node: NodeId) -> Option<&Disk> {
-        None
-    }
+    fn disk(&self, node: NodeId) -> Option<&Disk>;
 
     /// The answers to the operations that have succeeded, if the simulation records them.
-    fn answers(&self) -> &[Answer] {
-        &[]
-    }
+    fn answers(&self) -> &[Answer];
 
     /// The preemptions of threads so far.
-    #[doc(hidden)]
-    fn preemptions(&self) -> Vec<stormglass_kernel::Preempted> {
-        Vec::new()
-    }
+    fn preemptions(&self) -> Vec<stormglass_kernel::Preempted>;
 
     /// The stages of steps and the changes of roles so far, if the run follows its steps.
-    #[doc(hidden)]
-    fn reached(&self) -> Vec<Reached> {
-        Vec::new()
-    }
+    fn reached(&self) -> Vec<Reached>;
 
     /// When a node became leader last.
-    #[doc(hidden)]
-    fn last_election(&self) -> Option<Time> {
-        None
-    }
+    fn last_election(&self) -> Option<Time>;
 
     /// Lists the classes of the points from this time on, unless it does that already. The run stays the same.
-    #[doc(hidden)]
-    fn list_points(&mut self, _from: Time) {}
+    fn list_points(&mut self, from: Time);
 
     /// The classes so far, in the order in which they first appeared.
-    #[doc(hidden)]
-    fn listed_points(&self) -> Vec<Class> {
-        Vec::new()
-    }
+    fn listed_points(&self) -> Vec<Class>;
 
     /// Since when no node has restarted or changed its role; `None` while one is down, or waits for something.
-    #[doc(hidden)]
-    fn steady_since(&self) -> Option<Time> {
-        None
-    }
+    fn steady_since(&self) -> Option<Time>;
 
     /// The plan with the faults and the phases that its script has chosen so far; `None` if it has no script.
-    #[doc(hidden)]
-    fn scripted_plan(&self) -> Option<Arc<Plan>> {
-        None
-    }
+    fn scripted_plan(&self) -> Option<Arc<Plan>>;
 
     /// The typed run, if it is on this thread.
-    #[doc(hidden)]
-    fn as_any_mut(&mut self) -> Option<&mut dyn std::any::Any> {
-        None
-    }
+    fn as_any_mut(&mut self) -> Option<&mut dyn std::any::Any>;
 
-    /// Ends the trace, if the simulation can.
-    fn stop_trace(&mut self) {}
+    /// Ends the trace.
+    fn stop_trace(&mut self);
 
     /// The milestones of the last [step](Simulation::step), each with its node or client.
-    fn milestones(&self) -> Vec<(Address, Milestone)> {
-        Vec::new()
-    }
+    fn milestones(&self) -> Vec<(Address, Milestone)>;
 
     /// What the metric with this name measures, if the system says so.
-    fn metric_help(&self, _name: &str) -> Option<&'static str> {
-        None
-    }
+    fn metric_help(&self, name: &str) -> Option<&'static str>;
 }
 
 impl Clone for Box<dyn Simulation> {

@@ -1,19 +1,16 @@
 //! A system with its judges of histories and its engines.
 
 use std::collections::BTreeSet;
-use std::ops::Range;
 use std::sync::Arc;
 
 use serde::Serialize;
 use serde::de::DeserializeOwned;
 use stormglass_availability::Measures;
-use stormglass_core::bug::Bug;
 use stormglass_core::facts::Facts;
 use stormglass_core::figure::Figure;
-use stormglass_core::history::{History, Operation, OperationId, Outcome};
+use stormglass_core::history::{History, OperationId};
 use stormglass_core::op::kv::{KvOp, KvRet};
-use stormglass_core::settings::DrawnSetting;
-use stormglass_core::system::{Role, System};
+use stormglass_core::system::System;
 use stormglass_core::time::Time;
 use stormglass_core::verdict::Verdict;
 use stormglass_judges::vacuity;
@@ -26,17 +23,15 @@ use stormglass_plan::operation::Op;
 use stormglass_plan::problem::Problem;
 use stormglass_plan::workload::Operations;
 
-mod fixed;
-
-use crate::any_system::{AnySystem, ConfiguredSystem};
-use crate::configured::Configured;
+use crate::any_system::AnySystem;
+use crate::configured::{Configured, ConfiguredSystem};
 use crate::engines::{EngineSet, Runners};
 use crate::evaluation::{Evaluation, Objective, RunCheck};
-use crate::history::ClientHistory;
 use crate::judge::{AVAILABILITY, CheckInfo, Judge, RECOVERS, WITHIN_BOUNDS};
 use crate::judgement::Judgement;
 use crate::migrations::Migrations;
 use crate::serving::{Absence, SERVES};
+use crate::simulation::{Simulation, Start};
 use crate::whole_run::WholeRun;
 
 pub use crate::lost_writes::lost_kv_writes;
@@ -46,13 +41,14 @@ type Measure<S> = fn(&WholeRun<'_, S>) -> Vec<Figure>;
 
 /// A system with its judges and engines.
 pub struct SystemUnderTest<S: System> {
-    judges: Vec<Judge<S::Op, S::Ret>>,
-    judge_names: Vec<&'static str>,
-    evaluation: Arc<Evaluation<S>>,
+    pub(crate) judges: Vec<Judge<S::Op, S::Ret>>,
+    pub(crate) judge_names: Vec<&'static str>,
+    pub(crate) evaluation: Evaluation<S>,
     engines: EngineSet,
     migrations: Migrations,
     settings_schema: Option<SettingsSchema>,
-    runners: Arc<Runners<S>>,
+    pub(crate) runners: Runners<S>,
+    pub(crate) wrap_runs: Option<fn(Start) -> Box<dyn Simulation>>,
 }
 
 impl<S: System> SystemUnderTest<S> {
@@ -66,11 +62,12 @@ impl<S: System> SystemUnderTest<S> {
         let system = SystemUnderTest {
             judges: Vec::new(),
             judge_names: Vec::new(),
-            evaluation: Arc::new(Evaluation::new()),
+            evaluation: Evaluation::new(),
             migrations: Migrations::new(),
             settings_schema: None,
             engines: EngineSet::new(S::NAME),
-            runners: Arc::default(),
+            runners: Runners::default(),
+            wrap_runs: None,
         };
         system.judged_by(
             "vacuity",
@@ -109,7 +106,7 @@ impl<S: System> SystemUnderTest<S> {
         about: &'static str,
         judge: RunJudge<S>,
     ) -> SystemUnderTest<S> {
-        self.evaluation().checks.push((CheckInfo { name, about }, RunCheck::Whole(judge)));
+        self.evaluation.checks.push((CheckInfo { name, about }, RunCheck::Whole(judge)));
         self
     }
 
@@ -121,7 +118,7 @@ impl<S: System> SystemUnderTest<S> {
         about: &'static str,
         judge: fn(&WholeRun<'_, S>) -> Judgement,
     ) -> SystemUnderTest<S> {
-        self.evaluation().checks.push((CheckInfo { name, about }, RunCheck::Partial(judge)));
+        self.evaluation.checks.push((CheckInfo { name, about }, RunCheck::Partial(judge)));
         self
     }
 
@@ -133,7 +130,7 @@ impl<S: System> SystemUnderTest<S> {
         about: &'static str,
         objective: Objective<S>,
     ) -> SystemUnderTest<S> {
-        self.evaluation().checks.push((CheckInfo { name, about }, RunCheck::Recovery(objective)));
+        self.evaluation.checks.push((CheckInfo { name, about }, RunCheck::Recovery(objective)));
         self
     }
 
@@ -141,7 +138,7 @@ impl<S: System> SystemUnderTest<S> {
     /// name of a check. A violation of any other check is an expected loss if it does not also happen without the loss of data.
     #[must_use]
     pub fn promising_after_loss(mut self, holds: fn(&WholeRun<'_, S>, &str) -> bool) -> SystemUnderTest<S> {
-        self.evaluation().holds_after_loss = Some(holds);
+        self.evaluation.holds_after_loss = Some(holds);
         self
     }
 
@@ -158,7 +155,7 @@ impl<S: System> SystemUnderTest<S> {
         mut self,
         is_owed: impl Fn(&WholeRun<'_, S>, &Absence<'_>, &S::Op) -> bool + Send + Sync + 'static,
     ) -> SystemUnderTest<S> {
-        self.evaluation().checks.push((SERVES, RunCheck::Serving(Box::new(is_owed))));
+        self.evaluation.checks.push((SERVES, RunCheck::Serving(Box::new(is_owed))));
         self
     }
 
@@ -174,18 +171,14 @@ impl<S: System> SystemUnderTest<S> {
         mut self,
         figures: fn(&WholeRun<'_, S>, &Measures) -> Vec<Figure>,
     ) -> SystemUnderTest<S> {
-        self.evaluation().measured_figures = Some(figures);
+        self.evaluation.measured_figures = Some(figures);
         self
-    }
-
-    fn evaluation(&mut self) -> &mut Evaluation<S> {
-        Arc::get_mut(&mut self.evaluation).expect("the system has not been configured yet")
     }
 
     /// Sets the function that measures the figures of a run. They follow those of the monitors.
     #[must_use]
     pub fn measured_by(mut self, measure: Measure<S>) -> SystemUnderTest<S> {
-        self.evaluation().figures = Some(measure);
+        self.evaluation.figures = Some(measure);
         self
     }
 
@@ -209,8 +202,7 @@ impl<S: System> SystemUnderTest<S> {
         mut self,
         engine: E,
     ) -> SystemUnderTest<S> {
-        let runners = Arc::get_mut(&mut self.runners).expect("the system has not been configured yet");
-        runners.add(&mut self.engines, engine);
+        self.runners.add(&mut self.engines, engine);
         self
     }
 
@@ -229,18 +221,85 @@ impl<S: System> SystemUnderTest<S> {
         mut self,
         losses: impl Fn(&History<S::Op, S::Ret>, Time) -> BTreeSet<OperationId> + Send + Sync + 'static,
     ) -> SystemUnderTest<S> {
-        self.evaluation().losses = Some(Box::new(losses));
+        self.evaluation.losses = Some(Box::new(losses));
         self
     }
 
-    /// Converts the system to a trait object. The crate that calls this compiles the whole system.
+    /// For a system with an operating system: `wrap` makes each run in the kernel, and can start it more than once.
+    #[doc(hidden)]
     #[must_use]
-    pub fn erased(self) -> Arc<dyn AnySystem>
+    pub fn wrapping_runs(self, wrap: fn(Start) -> Box<dyn Simulation>) -> SystemUnderTest<S> {
+        SystemUnderTest { wrap_runs: Some(wrap), ..self }
+    }
+
+    /// Hides the types of the system. The crate that calls this compiles the whole system.
+    #[must_use]
+    pub fn erased(self) -> AnySystem
     where
         S: Serialize + DeserializeOwned + Default,
         S::Op: Operations,
     {
-        Arc::new(self)
+        let mut system = self.erased_with(S::default, |configuration| {
+            let system: S = configure(configuration.params, configuration.bug)?;
+            Ok((configuration.versions_of(&system)?, system))
+        });
+        (system.bugs, system.settings, system.drawn_settings) =
+            (S::bugs(), || to_table(&S::default()), || S::default().drawn_settings());
+        system
+    }
+
+    /// As [`SystemUnderTest::erased`], for one given value, which may hold closures. It has no settings and no planted bugs.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn fixed(self, system: S) -> AnySystem
+    where
+        S::Op: Operations,
+    {
+        let usual = system.clone();
+        let mut system = self.erased_with(
+            move || usual.clone(),
+            move |Configuration { params, bug, .. }| {
+                if bug.is_none() && params.is_empty() {
+                    return Ok((Vec::new(), system.clone()));
+                }
+                let problem = Problem::new(
+                    bug.map_or("params", |_| "bug"),
+                    "this system has no settings and no planted bugs",
+                );
+                Err(problem.help("use variables of the test, which its nodes capture"))
+            },
+        );
+        // Plain tests are built without optimisation, and their smallest runs have a handful of events.
+        system.extra_cost = 2_000;
+        system
+    }
+
+    /// `configure` returns the other versions of the system, and the system itself.
+    fn erased_with(
+        self,
+        usual: impl Fn() -> S + Send + Sync + 'static,
+        configure: impl Fn(Configuration<'_>) -> Result<(Vec<(String, S)>, S), Problem> + Send + Sync + 'static,
+    ) -> AnySystem
+    where
+        S::Op: Operations,
+    {
+        let tested = Arc::new(self);
+        let shared = tested.clone();
+        let configure =
+            move |configuration: Configuration<'_>| -> Result<Arc<dyn ConfiguredSystem>, Problem> {
+                let (versions, system) = configure(configuration)?;
+                Ok(Arc::new(Configured { system, versions, tested: shared.clone() }))
+            };
+        let mut system = AnySystem::new(S::NAME, Arc::new(configure));
+        (system.facts, system.roles, system.workload) = (Facts::of::<S>(), S::roles(), Some(S::Op::WORKLOAD));
+        system.judges.clone_from(&tested.judge_names);
+        system.migrations.clone_from(&tested.migrations);
+        system.engines.clone_from(&tested.engines);
+        (system.settings_schema, system.finds_losses) =
+            (tested.settings_schema, tested.evaluation.losses.is_some());
+        system.read_operation = Arc::new(Op::read_as::<S::Op>);
+        system.checks = Arc::new(move || tested.checks_of(&usual()));
+        system
     }
 }
 
@@ -264,87 +323,11 @@ pub fn is_linearizable(history: &History<KvOp, KvRet>) -> Verdict {
     linearizable(&KvModel, history)
 }
 
-impl<S> AnySystem for SystemUnderTest<S>
-where
-    S: System + Serialize + DeserializeOwned + Default,
-    S::Op: Operations,
+impl<S: System<Op: Operations> + Serialize + DeserializeOwned + Default> From<SystemUnderTest<S>>
+    for AnySystem
 {
-    fn name(&self) -> &'static str {
-        S::NAME
-    }
-
-    fn facts(&self) -> Facts {
-        Facts::of::<S>()
-    }
-
-    fn bugs(&self) -> &'static [Bug] {
-        S::bugs()
-    }
-
-    fn roles(&self) -> &'static [Role] {
-        S::roles()
-    }
-
-    fn workload(&self) -> &'static str {
-        S::Op::WORKLOAD
-    }
-
-    fn settings_schema(&self) -> Option<SettingsSchema> {
-        self.settings_schema
-    }
-
-    fn settings(&self) -> toml::Table {
-        to_table(&S::default())
-    }
-
-    fn drawn_settings(&self) -> Vec<DrawnSetting> {
-        S::default().drawn_settings()
-    }
-
-    fn checks(&self) -> Vec<CheckInfo> {
-        self.checks_of(&S::default())
-    }
-
-    fn migrations(&self) -> Migrations {
-        self.migrations.clone()
-    }
-
-    fn engines(&self) -> &EngineSet {
-        &self.engines
-    }
-
-    fn configure(&self, configuration: Configuration<'_>) -> Result<Arc<dyn ConfiguredSystem>, Problem> {
-        let system: S = configure(configuration.params, configuration.bug)?;
-        Ok(Arc::new(Configured {
-            versions: configuration.versions_of(&system)?,
-            system,
-            evaluation: self.evaluation.clone(),
-            runners: self.runners.clone(),
-        }))
-    }
-
-    fn read_operation(&self, op: &Op, path: &str) -> Result<Op, Problem> {
-        op.read_as::<S::Op>(path)
-    }
-
-    fn judge(&self, history: &dyn ClientHistory, wanted: &dyn Fn(&str) -> bool) -> Vec<Verdict> {
-        self.verdicts(history, wanted)
-    }
-
-    fn judges(&self) -> Vec<&'static str> {
-        self.judge_names.clone()
-    }
-
-    fn finds_losses(&self) -> bool {
-        self.evaluation.losses.is_some()
-    }
-
-    fn lost_writes(&self, history: &dyn ClientHistory, settled: Time) -> BTreeSet<OperationId> {
-        self.losses(history, settled)
-    }
-
-    fn writes_missing_in(&self, history: &dyn ClientHistory, span: Range<Time>) -> BTreeSet<OperationId> {
-        self.missing(history, span)
+    fn from(system: SystemUnderTest<S>) -> AnySystem {
+        system.erased()
     }
 }
 
@@ -363,36 +346,4 @@ impl<S: System> SystemUnderTest<S> {
         checks.extend([RECOVERS, AVAILABILITY, WITHIN_BOUNDS]);
         checks
     }
-
-    fn verdicts(&self, history: &dyn ClientHistory, wanted: &dyn Fn(&str) -> bool) -> Vec<Verdict> {
-        let history = typed::<S>(history);
-        verdicts(&self.judge_names, wanted, &|index| (self.judges[index].judge)(history))
-    }
-
-    fn missing(&self, history: &dyn ClientHistory, span: Range<Time>) -> BTreeSet<OperationId> {
-        let Some(losses) = &self.evaluation.losses else { return BTreeSet::new() };
-        let outcome = |one: &Operation<S::Op, S::Ret>| match one.completed {
-            Some(completed) if completed.at < span.end => one.outcome.clone(),
-            _ => Outcome::Info("it had not completed yet".into()),
-        };
-        losses(&typed::<S>(history).map(|one| one.op.clone(), outcome), span.start)
-    }
-
-    fn losses(&self, history: &dyn ClientHistory, settled: Time) -> BTreeSet<OperationId> {
-        let losses = self.evaluation.losses.as_ref();
-        losses.map(|losses| losses(typed::<S>(history), settled)).unwrap_or_default()
-    }
-}
-
-fn verdicts(names: &[&str], wanted: &dyn Fn(&str) -> bool, judge: &dyn Fn(usize) -> Verdict) -> Vec<Verdict> {
-    (0..names.len())
-        .filter(|&index| wanted(names[index]))
-        .map(judge)
-        .filter(|verdict| !verdict.is_ok())
-        .collect()
-}
-
-/// The typed history of a run of this system.
-fn typed<S: System>(history: &dyn ClientHistory) -> &History<S::Op, S::Ret> {
-    history.as_any().downcast_ref().expect("a system only judges histories of its own runs")
 }

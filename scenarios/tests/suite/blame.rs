@@ -21,8 +21,8 @@ fn blamed_until(name: &str, jobs: usize, stop: &AtomicBool) -> Blame {
     let source = Source::open(&library().regressions().join(format!("{name}.toml"))).unwrap();
     let registry = registry();
     let head = source.plan_head(&registry.names()).unwrap();
-    let case = registry.get(&head.system).unwrap().saved_case(&source).unwrap();
-    let report = stormglass_explore::audited(&*case, Seed(0)).unwrap();
+    let case = registry.get(&head.system).unwrap().saved(&source).unwrap().case;
+    let report = stormglass_explore::audited(&case, Seed(0)).unwrap();
     let forks = Forks { min: 64, effort: Effort::DEFAULT, jobs, stop };
     case.blame(Seed(0), report.verdict.check(), &forks).unwrap().unwrap()
 }

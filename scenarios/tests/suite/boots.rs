@@ -42,16 +42,16 @@ fn folder_with(scenario: &str) -> TempDir {
     folder
 }
 
-fn case(scenario: &str) -> Box<dyn Case> {
+fn case(scenario: &str) -> Case {
     let scenario = Source::new("boots.toml", scenario).scenario(&["programs"]).unwrap();
     registry().get("programs").unwrap().case(&scenario).unwrap()
 }
 
-fn plan(case: &dyn Case, seed: u64) -> Plan {
+fn plan(case: &Case, seed: u64) -> Plan {
     std::sync::Arc::unwrap_or_clone(case.start(Seed(seed)).unwrap().0)
 }
 
-fn digests(case: &dyn Case, seeds: Range<u64>, jobs: usize) -> Vec<u64> {
+fn digests(case: &Case, seeds: Range<u64>, jobs: usize) -> Vec<u64> {
     let mut digests = Vec::new();
     let swept = Sweep { seeds, jobs }.run(case, |report| {
         assert!(report.verdict.is_ok(), "{}", report.verdict);
@@ -67,20 +67,20 @@ fn the_result_of_a_seed_depends_neither_on_the_jobs_nor_on_the_seeds_beside_it()
     let case = case(SCENARIO);
     let alone: Vec<u64> = (8..20).map(|seed| case.run(Seed(seed), Tracing::Off).unwrap().digest.0).collect();
     assert!(alone.iter().all(|one| alone.iter().filter(|other| one == *other).count() == 1));
-    assert_eq!(digests(&*case, 8..20, 1), alone);
-    assert_eq!(digests(&*case, 11..20, 2), alone[3..]);
+    assert_eq!(digests(&case, 8..20, 1), alone);
+    assert_eq!(digests(&case, 11..20, 2), alone[3..]);
 
     let file = case.file(Seed(13)).unwrap();
     assert!(file.contains("\nboot = { seed = 0, until = \"1s\", "), "{file}");
-    let saved = registry().get("programs").unwrap().saved_case(&Source::new("plan.toml", &file)).unwrap();
+    let saved = registry().get("programs").unwrap().saved(&Source::new("plan.toml", &file)).unwrap().case;
     assert_eq!(saved.run(Seed(0), Tracing::On).unwrap().digest.0, alone[5]);
 }
 
 #[test]
 fn the_seeds_of_a_group_share_only_their_warm_up() {
     let case = case(SCENARIO);
-    let (first, warm_up) = (plan(&*case, 16), Time::ZERO + Duration::from_secs(1));
-    let others: Vec<Plan> = (17..31).map(|seed| plan(&*case, seed)).collect();
+    let (first, warm_up) = (plan(&case, 16), Time::ZERO + Duration::from_secs(1));
+    let others: Vec<Plan> = (17..31).map(|seed| plan(&case, seed)).collect();
     assert!(first.operations[0].at < warm_up);
     for other in &others {
         let expected = if other.cluster == first.cluster { warm_up } else { Time::ZERO };
@@ -88,15 +88,15 @@ fn the_seeds_of_a_group_share_only_their_warm_up() {
     }
     assert!(others.iter().any(|other| other.cluster != first.cluster));
     assert!(others.iter().any(|other| other.network != first.network));
-    assert_ne!(plan(&*case, 32).first_seed(), first.first_seed());
-    assert_eq!(plan(&*case, u64::MAX - 1).first_seed(), Seed(u64::MAX - 15));
+    assert_ne!(plan(&case, 32).first_seed(), first.first_seed());
+    assert_eq!(plan(&case, u64::MAX - 1).first_seed(), Seed(u64::MAX - 15));
 }
 
 #[test]
 fn each_seed_of_a_scenario_with_fixed_faults_has_its_own_boot() {
     let fault = "[[fault]]\nat = \"1s\"\nlasts = \"1s\"\ninject.pause.target = \"all\"\n";
     let drill = case(&(SCENARIO.replace("nemesis.faults", "# ") + fault));
-    assert_eq!([16, 17, 31].map(|seed| plan(&*drill, seed).first_seed().0), [16, 17, 31]);
+    assert_eq!([16, 17, 31].map(|seed| plan(&drill, seed).first_seed().0), [16, 17, 31]);
 }
 
 /// Stories, pages and triggers follow a message by its id.
@@ -104,7 +104,7 @@ fn each_seed_of_a_scenario_with_fixed_faults_has_its_own_boot() {
 fn a_message_keeps_its_id_after_the_boot_and_calm_seeds_differ() {
     let calm = SCENARIO.replace("nemesis.faults", "# ").replace("workload.kv", "# ");
     let calm = case(&calm.replace("{ min = 1, max = 2 }", "1"));
-    let digests = digests(&*calm, 1..3, 1);
+    let digests = digests(&calm, 1..3, 1);
     assert_ne!(digests[0], digests[1]);
 
     let late = SCENARIO.replace("echo up;", "sleep 2; echo up;");
@@ -117,9 +117,9 @@ fn a_message_keeps_its_id_after_the_boot_and_calm_seeds_differ() {
 
 #[test]
 fn faults_meet_the_first_start_unless_the_scenario_has_its_own_warm_up() {
-    let early = plan(&*case(SCENARIO), 15);
+    let early = plan(&case(SCENARIO), 15);
     assert!(early.boot.is_none() && early.faults[0].at < Time::ZERO + Duration::from_secs(1));
-    let calm = plan(&*case(&SCENARIO.replace("phases = {", "phases = { warm-up = \"2s\",")), 15);
+    let calm = plan(&case(&SCENARIO.replace("phases = {", "phases = { warm-up = \"2s\",")), 15);
     assert!(calm.boot.is_some() && calm.faults[0].at >= Time::ZERO + Duration::from_secs(2));
 }
 

@@ -30,7 +30,7 @@ params.restore-rate = "1GB/s"
 params.data = [{ priority = 7, size = "5GB" }, { priority = 2, keys = "0..6", size = "3GB" }]
 "#;
 
-fn case(lines: &str) -> Result<Box<dyn Case>, String> {
+fn case(lines: &str) -> Result<Case, String> {
     let keys = if lines.contains("workload.kv.keys") { "" } else { "workload.kv.keys = 8\n" };
     let source = Source::new("drill.toml", format!("{DRILL}{keys}{lines}"));
     let scenario = source.scenario(&["deployment"]).map_err(|error| error.to_string())?;

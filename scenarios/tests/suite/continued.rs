@@ -74,7 +74,7 @@ fn long_a_continued_copy_equals_a_run_from_the_start() {
             let [one, other] = plans.map(std::sync::Arc::new);
             let system = systems
                 .iter()
-                .find(|it| it.name() == one.system)
+                .find(|it| it.name == one.system)
                 .unwrap()
                 .configure(one.configuration())
                 .unwrap();

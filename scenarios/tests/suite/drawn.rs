@@ -16,12 +16,12 @@ use stormglass_scenarios::{library, registry, systems};
 use stormglass_subject::AnySystem;
 
 /// Every shipped system, with its storm.
-pub(crate) fn storms() -> Vec<(Arc<dyn AnySystem>, Scenario)> {
+pub(crate) fn storms() -> Vec<(AnySystem, Scenario)> {
     let (library, registry) = (library(), registry());
     let storms = library.names().unwrap().into_iter().filter(|name| name.ends_with("/storm"));
     let storms: Vec<Scenario> = storms.map(|name| library.load(&name, &registry).unwrap().scenario).collect();
-    let storm_of = |system: Arc<dyn AnySystem>| {
-        let storm = storms.iter().find(|storm| storm.system == system.name()).unwrap().clone();
+    let storm_of = |system: AnySystem| {
+        let storm = storms.iter().find(|storm| storm.system == system.name).unwrap().clone();
         (system, storm)
     };
     systems().into_iter().map(storm_of).collect()
@@ -32,7 +32,7 @@ pub(crate) fn storms() -> Vec<(Arc<dyn AnySystem>, Scenario)> {
 fn nodes_have_only_declared_roles() {
     for (system, storm) in storms() {
         let configured = system.configure(storm.configuration()).unwrap();
-        let declared: BTreeSet<&str> = system.roles().iter().map(|role| role.0).collect();
+        let declared: BTreeSet<&str> = system.roles.iter().map(|role| role.0).collect();
         let mut played = BTreeSet::new();
         for seed in 0..3 {
             let plan = Arc::new(configured.draw(&storm, Seed(seed)).unwrap());
@@ -48,7 +48,7 @@ fn nodes_have_only_declared_roles() {
         assert!(
             played.is_subset(&declared) && (played.len() > 1 || has_one_role),
             "{}: {played:?}",
-            system.name()
+            system.name
         );
     }
 }
@@ -57,7 +57,7 @@ fn nodes_have_only_declared_roles() {
 #[test]
 fn every_system_is_slow_on_slow_machines() {
     for (system, storm) in storms() {
-        let name = system.name();
+        let name = system.name;
         let calm =
             Scenario { nemesis: None, outages: None, faults: Vec::new(), phases: Phases::default(), ..storm };
         let slow = Fault::Slow(Slow { target: Target::All, factor: 1_000, step: Duration::ZERO });
@@ -83,17 +83,17 @@ fn every_system_is_slow_on_slow_machines() {
 }
 
 /// A storm for this system, with at most one setting.
-fn storm(system: &dyn AnySystem, setting: Option<(&str, &str)>) -> Scenario {
-    let storm = Scenario::named("mine").about("Something holds.").system(system.name());
+fn storm(system: &AnySystem, setting: Option<(&str, &str)>) -> Scenario {
+    let storm = Scenario::named("mine").about("Something holds.").system(system.name);
     let storm = storm.nemesis(Nemesis::default());
     setting.into_iter().fold(storm, |storm, (name, value)| storm.param(name, value))
 }
 
 /// Draws the plan of one seed, and checks that the system accepts its settings.
-fn drawn(system: &dyn AnySystem, scenario: &Scenario, seed: u64) -> Plan {
+fn drawn(system: &AnySystem, scenario: &Scenario, seed: u64) -> Plan {
     let configured = system.configure(scenario.configuration()).unwrap();
     let plan = configured.draw(scenario, Seed(seed)).unwrap();
-    system.configure(plan.configuration()).unwrap_or_else(|problem| panic!("{}: {problem}", system.name()));
+    system.configure(plan.configuration()).unwrap_or_else(|problem| panic!("{}: {problem}", system.name));
     plan
 }
 
@@ -122,7 +122,7 @@ fn seeds_draw_settings_within_their_ranges() {
         (stormglass_replication::systems().remove(0), ("failover-after", "90ms")),
     ];
     for (system, fixed) in systems {
-        let (system, name) = (&*system, system.name());
+        let (system, name) = (&system, system.name);
         let ranges: BTreeMap<&str, SettingRange> =
             system.drawn_settings().into_iter().map(|setting| (setting.name, setting.range)).collect();
         let mut values: BTreeMap<String, BTreeSet<String>> = BTreeMap::new();

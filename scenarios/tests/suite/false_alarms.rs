@@ -93,7 +93,7 @@ fn a_system_that_had_no_time_to_recover_is_not_blamed() {
                 inject,
             }];
             for verdict in configured.start(&Arc::new(plan.clone()), Tracing::Off).finish().verdicts {
-                assert!(!matches!(verdict, Verdict::Violated(_)), "{}, {node}: {verdict:?}", system.name());
+                assert!(!matches!(verdict, Verdict::Violated(_)), "{}, {node}: {verdict:?}", system.name);
                 undecided.push(format!("{verdict:?}"));
             }
         }

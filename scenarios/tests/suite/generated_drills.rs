@@ -117,7 +117,7 @@ fn lost_writes_are_those_that_reads_miss(drill: &Drill, seed: u64) -> Outcome {
         });
     }
     let source = Source::new("plan.toml", to_toml(&plan).unwrap());
-    let saved = registry().get(drill.system()).unwrap().saved_case(&source).unwrap().measuring();
+    let saved = registry().get(drill.system()).unwrap().saved(&source).unwrap().case.measuring();
     let run = saved.start(Seed(seed)).unwrap().1.finish();
     let history: &History<KvOp, KvRet> = run.history.as_any().downcast_ref().unwrap();
     let (mut acknowledged, mut missed) = (BTreeSet::new(), BTreeSet::new());
@@ -202,7 +202,7 @@ fn noise(drill: &Drill) -> f64 {
     interval(drill) + (drill.unit * if has_backups { BACKUP_INTERVAL } else { 4 }).as_secs_f64()
 }
 
-fn case(drill: &Drill) -> Box<dyn Case> {
+fn case(drill: &Drill) -> Case {
     let (registry, text) = (registry(), drill.scenario());
     let scenario = Source::new("drill.toml", &text)
         .scenario(&registry.names())

@@ -19,8 +19,8 @@ fn rows(file: &str) -> BTreeSet<String> {
 fn the_table_of_planted_bugs_has_exactly_those_of_the_shipped_systems() {
     let (registry, mut listed) = (registry(), rows("scenarios/BUGS.md"));
     // `regions` has no storm.
-    let systems = registry.subjects().filter(|system| system.name() != "regions");
-    let bugs = systems.flat_map(|it| it.bugs().iter().map(|bug| format!("{} {}", it.name(), bug.name)));
+    let systems = registry.subjects().filter(|system| system.name != "regions");
+    let bugs = systems.flat_map(|it| it.bugs.iter().map(|bug| format!("{} {}", it.name, bug.name)));
     listed.remove("bug");
     let bugs = BTreeSet::from_iter(bugs);
     let differences = Vec::from_iter(bugs.symmetric_difference(&listed));

@@ -13,11 +13,11 @@ use crate::support::stormglass;
 
 const DRILL: &str = "deployment/region-loss";
 
-fn case(name: &str) -> Box<dyn Case> {
+fn case(name: &str) -> Case {
     changed_case(name, |scenario| scenario)
 }
 
-fn changed_case(name: &str, change: fn(Scenario) -> Scenario) -> Box<dyn Case> {
+fn changed_case(name: &str, change: fn(Scenario) -> Scenario) -> Case {
     let registry = registry();
     let scenario = change(library().load(name, &registry).unwrap().scenario);
     registry.get(&scenario.system).unwrap().case(&scenario).unwrap()
@@ -73,8 +73,14 @@ fn the_marks_after_a_fault_tell_the_incident_in_order() {
 #[test]
 fn excerpts_have_exactly_the_events_of_their_times() {
     let case = changed_case(DRILL, |scenario| scenario.chaos(Duration::from_secs(60)));
-    let whole =
-        case.logging(&"off".parse().unwrap()).run(Seed(1), Tracing::On).unwrap().trace.unwrap().records;
+    let whole = case
+        .clone()
+        .logging(&"off".parse().unwrap())
+        .run(Seed(1), Tracing::On)
+        .unwrap()
+        .trace
+        .unwrap()
+        .records;
     let second = |seconds| Time::ZERO + Duration::from_secs(seconds);
     for messages in [Messages::Selected, Messages::Between(second(5), second(6))] {
         let (recording, incident) = case.record_incident(Seed(1), messages).unwrap();

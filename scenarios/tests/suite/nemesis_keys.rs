@@ -28,12 +28,12 @@ fn every_system_accepts_every_key_of_the_nemesis_or_says_why_not() {
     assert_eq!(Vec::from_iter(keys), VALUES.map(|(key, _)| key));
     let (names, mut refusing) = (library.names().unwrap(), Vec::new());
     for subject in registry.subjects() {
-        let storm = format!("{}/storm", subject.name());
+        let storm = format!("{}/storm", subject.name);
         let other = || {
             names
                 .iter()
                 .filter_map(|name| library.load(name, &registry).ok())
-                .find(|it| it.scenario.system == subject.name())
+                .find(|it| it.scenario.system == subject.name)
         };
         let mut scenario = library.load(&storm, &registry).ok().or_else(other).expect(&storm).scenario;
         scenario.cluster = scenario.members();
@@ -47,7 +47,7 @@ fn every_system_accepts_every_key_of_the_nemesis_or_says_why_not() {
                 .err()
                 .filter(|it| !it.path.ends_with("command[0]"));
             refusing.extend(
-                problem.map(|problem| format!("{}: {}: {}", subject.name(), problem.path, problem.message)),
+                problem.map(|problem| format!("{}: {}: {}", subject.name, problem.path, problem.message)),
             );
         }
     }

@@ -19,7 +19,7 @@ use stormglass_subject::FinishedRun;
 use crate::drawn::storms;
 
 fn run(plan: Plan, tracing: Tracing) -> FinishedRun {
-    let system = systems().into_iter().find(|system| system.name() == plan.system).unwrap();
+    let system = systems().into_iter().find(|system| system.name == plan.system).unwrap();
     system.configure(plan.configuration()).unwrap().start(&Arc::new(plan), tracing).finish()
 }
 
@@ -53,7 +53,7 @@ fn no_periodic_timer_fires_at_the_same_times_in_two_seeds() {
         for (timer, times) in one.iter().filter(|(_, times)| times.len() >= 5) {
             periodic += 1;
             if other.get(timer).is_some_and(|others| others.last() == times.last()) {
-                in_step.push((system.name(), timer.clone()));
+                in_step.push((system.name, timer.clone()));
             }
         }
     }
@@ -124,7 +124,7 @@ fn long_clients_follow_a_failover_in_the_same_mean_time_whenever_the_region_is_l
 }
 
 fn lose_the_region_at(seconds: &[u64]) {
-    let deployment = systems().into_iter().find(|system| system.name() == "deployment").unwrap();
+    let deployment = systems().into_iter().find(|system| system.name == "deployment").unwrap();
     for &second in seconds {
         let (scenario, at) = (region_loss(second), Time::ZERO + Duration::from_secs(second));
         let mut waits = Vec::new();

@@ -42,7 +42,7 @@ fn long_every_storm_reaches_conditions_and_fires_all_its_points() {
 }
 
 fn reach_in_storms(is_selected: fn(&str) -> bool) {
-    for (system, storm) in storms().into_iter().filter(|(system, _)| is_selected(system.name())) {
+    for (system, storm) in storms().into_iter().filter(|(system, _)| is_selected(system.name)) {
         let has_points = !system.configure(storm.configuration()).unwrap().buggify_points().is_empty();
         let seeds = if has_points { "50" } else { "8" };
         let reached_in = |seeds| {

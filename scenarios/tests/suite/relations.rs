@@ -67,7 +67,7 @@ fn storms() -> Vec<Scenario> {
     let names = library().names().unwrap();
     let storms: Vec<Scenario> =
         names.iter().filter(|name| name.ends_with("/storm")).map(|name| scenario(name)).collect();
-    assert!(systems().iter().all(|system| storms.iter().any(|storm| storm.system == system.name())));
+    assert!(systems().iter().all(|system| storms.iter().any(|storm| storm.system == system.name)));
     storms
 }
 

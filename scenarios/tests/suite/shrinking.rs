@@ -27,11 +27,11 @@ fn minimized(scenario: &str, check: &str, jobs: usize) -> Minimized {
         found = broken.then_some(report.seed);
         if broken { std::ops::ControlFlow::Break(()) } else { std::ops::ControlFlow::Continue(()) }
     };
-    sweep.run(&*case, each).unwrap();
+    sweep.run(&case, each).unwrap();
     let seed = found.unwrap_or_else(|| panic!("{scenario}: no seed breaks {check}"));
     let stop = AtomicBool::new(false);
     let options = Options { effort: Effort::DEFAULT, jobs, stop: &stop, watch: &|_| {} };
-    case.shrink(seed, check, &options)
+    case.shrink(seed, check, &options, None)
         .unwrap()
         .unwrap_or_else(|| panic!("{scenario}: seed {seed} does not fail twice"))
 }
@@ -68,11 +68,11 @@ fn minimized_failures_are_small_and_show_the_same_violation() {
         let kept = registry()
             .get(&head.system)
             .unwrap()
-            .regression(&source)
+            .saved(&source)
             .unwrap_or_else(|mistakes| panic!("{mistakes}"));
-        let again = stormglass_explore::audited(&*kept.case, report.seed).unwrap();
+        let again = stormglass_explore::audited(&kept.case, report.seed).unwrap();
         assert_eq!((again.digest, &again.verdict), (report.digest, &report.verdict), "{scenario}");
-        let twin = stormglass_explore::audited(&*kept.correct_version.unwrap(), report.seed).unwrap();
+        let twin = stormglass_explore::audited(&kept.correct_version.unwrap(), report.seed).unwrap();
         assert!(twin.verdict.is_ok(), "{scenario}: without the bug {}", twin.verdict);
     }
 }

@@ -67,10 +67,10 @@ impl Monitor<Quitter> for Quitter {
     }
 }
 
-fn violated(subject: impl Into<Box<dyn Subject>>, lines: &str) -> Vec<String> {
+fn violated(subject: impl Into<Subject>, lines: &str) -> Vec<String> {
     let subject = subject.into();
-    let text = format!("name = 'a'\nabout = 'A run.'\nsystem = '{}'\n{lines}", subject.name());
-    let scenario = Source::new("a.toml", text).scenario(&[subject.name()]).unwrap();
+    let text = format!("name = 'a'\nabout = 'A run.'\nsystem = '{}'\n{lines}", subject.name);
+    let scenario = Source::new("a.toml", text).scenario(&[subject.name]).unwrap();
     let report = subject.case(&scenario).unwrap().run(Seed(0), Tracing::Off).unwrap();
     report.verdicts.iter().map(|verdict| verdict.check().to_owned()).collect()
 }

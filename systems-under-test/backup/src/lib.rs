@@ -36,19 +36,17 @@ pub use conditions::conditions;
 pub use host::{Event, Host, Job, Message, Timer};
 pub use store::{ObjectStore, StoreBug, StoreSettings};
 
-use std::sync::Arc;
-
 use stormglass_subject::{AddEngines, AnySystem, KernelOnly, linearizable_kv};
 
 /// The systems of this crate, on the kernel.
 #[must_use]
-pub fn systems() -> Vec<Arc<dyn AnySystem>> {
+pub fn systems() -> Vec<AnySystem> {
     systems_on(&KernelOnly)
 }
 
 /// The systems of this crate, on the kernel and on these engines.
 #[must_use]
-pub fn systems_on(engines: &impl AddEngines) -> Vec<Arc<dyn AnySystem>> {
+pub fn systems_on(engines: &impl AddEngines) -> Vec<AnySystem> {
     vec![
         engines.add_to(linearizable_kv::<store::ObjectStores>()).described_by::<StoreSettings>().erased(),
         engines.add_to(service::subject()).described_by::<service::Settings>().erased(),

@@ -29,8 +29,6 @@ mod judges;
 #[cfg(test)]
 mod test_host;
 
-use std::sync::Arc;
-
 use stormglass_consensus::raft::unused_when_embedded;
 use stormglass_subject::{AddEngines, AnySystem, KernelOnly, Migrations};
 
@@ -40,13 +38,13 @@ use two_phase_commit::TwoPhaseCommit;
 
 /// The systems of this crate, on the kernel.
 #[must_use]
-pub fn systems() -> Vec<Arc<dyn AnySystem>> {
+pub fn systems() -> Vec<AnySystem> {
     systems_on(&KernelOnly)
 }
 
 /// The systems of this crate, on the kernel and on these engines.
 #[must_use]
-pub fn systems_on(engines: &impl AddEngines) -> Vec<Arc<dyn AnySystem>> {
+pub fn systems_on(engines: &impl AddEngines) -> Vec<AnySystem> {
     let migrations = unused_when_embedded(Migrations::new(), Some("raft."));
     vec![
         engines

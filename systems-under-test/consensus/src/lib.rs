@@ -9,8 +9,6 @@ pub mod raft;
 #[doc(hidden)]
 pub use stormglass_core::settings::DrawnSetting;
 
-use std::sync::Arc;
-
 use stormglass_kit::Replicated;
 use stormglass_state_machines::{Administered, KeyValueStore, administered_kv};
 use stormglass_subject::{AddEngines, AnySystem, KernelOnly, Migrations, linearizable_kv};
@@ -33,13 +31,13 @@ pub type RaftAdmin = Replicated<raft::Raft<Administered<KeyValueStore>>>;
 
 /// The systems of this crate, on the kernel.
 #[must_use]
-pub fn systems() -> Vec<Arc<dyn AnySystem>> {
+pub fn systems() -> Vec<AnySystem> {
     systems_on(&KernelOnly)
 }
 
 /// The systems of this crate, on the kernel and the given engines.
 #[must_use]
-pub fn systems_on(engines: &impl AddEngines) -> Vec<Arc<dyn AnySystem>> {
+pub fn systems_on(engines: &impl AddEngines) -> Vec<AnySystem> {
     let migrations = || raft::dependent_settings(Migrations::new(), "");
     vec![
         engines

@@ -110,20 +110,18 @@ pub use system::{CrossRegion, Settings};
 #[doc(hidden)]
 pub use stormglass_kit::{Embeds, Part};
 
-use std::sync::Arc;
-
 use stormglass_consensus::raft::unused_when_embedded;
 use stormglass_subject::{AddEngines, AnySystem, KernelOnly, Migrations};
 
 /// The systems of this crate, on the kernel.
 #[must_use]
-pub fn systems() -> Vec<Arc<dyn AnySystem>> {
+pub fn systems() -> Vec<AnySystem> {
     systems_on(&KernelOnly)
 }
 
 /// The systems of this crate, on the kernel and on these engines.
 #[must_use]
-pub fn systems_on(engines: &impl AddEngines) -> Vec<Arc<dyn AnySystem>> {
+pub fn systems_on(engines: &impl AddEngines) -> Vec<AnySystem> {
     let migrations = unused_when_embedded(Migrations::new(), Some("store.raft."));
     vec![engines.add_to(system::subject().with_migrations(migrations)).described_by::<Settings>().erased()]
 }

@@ -44,20 +44,18 @@ pub use detector::Detector;
 pub use observer_clock::ObserverClock;
 pub use service::Watcher;
 
-use std::sync::Arc;
-
 use stormglass_core::op::request::RequestOp;
 use stormglass_subject::{AddEngines, AnySystem, KernelOnly, Migrations, SystemUnderTest};
 
 /// The systems of this crate, on the kernel.
 #[must_use]
-pub fn systems() -> Vec<Arc<dyn AnySystem>> {
+pub fn systems() -> Vec<AnySystem> {
     systems_on(&KernelOnly)
 }
 
 /// The systems of this crate, on the kernel and on these engines.
 #[must_use]
-pub fn systems_on(engines: &impl AddEngines) -> Vec<Arc<dyn AnySystem>> {
+pub fn systems_on(engines: &impl AddEngines) -> Vec<AnySystem> {
     let migrations = Migrations::new()
         .depends_on("timeout", "method", |method| {
             matches!(method.and_then(|name| name.as_str()), Some("heartbeats" | "probes"))

@@ -84,20 +84,18 @@ pub use resolver::Resolver;
 pub use service::{AnswerLog, monitors};
 pub use zone::{Name, Version, Zone, ZoneCommand};
 
-use std::sync::Arc;
-
 use stormglass_consensus::raft::unused_when_embedded;
 use stormglass_subject::{AddEngines, AnySystem, KernelOnly, Migrations, SystemUnderTest};
 
 /// The systems of this crate, on the kernel.
 #[must_use]
-pub fn systems() -> Vec<Arc<dyn AnySystem>> {
+pub fn systems() -> Vec<AnySystem> {
     systems_on(&KernelOnly)
 }
 
 /// The systems of this crate, on the kernel and on these engines.
 #[must_use]
-pub fn systems_on(engines: &impl AddEngines) -> Vec<Arc<dyn AnySystem>> {
+pub fn systems_on(engines: &impl AddEngines) -> Vec<AnySystem> {
     let migrations = unused_when_embedded(Migrations::new(), Some("raft."));
     vec![
         engines

@@ -64,20 +64,18 @@ pub use node::FailoverNode;
 pub use settings::Settings;
 pub use system::Failover;
 
-use std::sync::Arc;
-
 use stormglass_consensus::raft::unused_when_embedded;
 use stormglass_subject::{AddEngines, AnySystem, KernelOnly, Migrations, linearizable_kv};
 
 /// The systems of this crate, on the kernel.
 #[must_use]
-pub fn systems() -> Vec<Arc<dyn AnySystem>> {
+pub fn systems() -> Vec<AnySystem> {
     systems_on(&KernelOnly)
 }
 
 /// The systems of this crate, on the kernel and on these engines.
 #[must_use]
-pub fn systems_on(engines: &impl AddEngines) -> Vec<Arc<dyn AnySystem>> {
+pub fn systems_on(engines: &impl AddEngines) -> Vec<AnySystem> {
     let migrations = unused_when_embedded(Migrations::new(), Some("raft."));
     let subject =
         linearizable_kv::<Failover>().serving_in_run(|run, absence, _| promises::is_owed(run, absence));

@@ -52,18 +52,16 @@ pub use resource::Resource;
 pub use settings::Settings;
 pub use system::Lock;
 
-use std::sync::Arc;
-
 use stormglass_subject::{AddEngines, AnySystem, KernelOnly};
 
 /// The systems of this crate, on the kernel.
 #[must_use]
-pub fn systems() -> Vec<Arc<dyn AnySystem>> {
+pub fn systems() -> Vec<AnySystem> {
     systems_on(&KernelOnly)
 }
 
 /// The systems of this crate, on the kernel and on these engines.
 #[must_use]
-pub fn systems_on(engines: &impl AddEngines) -> Vec<Arc<dyn AnySystem>> {
+pub fn systems_on(engines: &impl AddEngines) -> Vec<AnySystem> {
     vec![engines.add_to(judges::subject()).described_by::<Settings>().erased()]
 }

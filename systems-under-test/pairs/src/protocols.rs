@@ -1,7 +1,5 @@
 //! The protocols, each as a system with the judges.
 
-use std::sync::Arc;
-
 use stormglass_consensus::raft::Raft;
 use stormglass_core::history::History;
 use stormglass_kit::{Protocol, Replicated, StateMachine};
@@ -30,7 +28,7 @@ pub const PROTOCOLS: &[Row] = &[
 ];
 
 /// The systems that the storms name.
-pub fn systems() -> Vec<Arc<dyn AnySystem>> {
+pub fn systems() -> Vec<AnySystem> {
     vec![
         system::<Raft<AnyMachine>>(|ret| *ret),
         system::<MultiPaxos<AnyMachine>>(|ret| *ret),
@@ -51,7 +49,7 @@ impl Row {
 /// A protocol with the judges. `answer` finds the answer of the state machine in what clients receive.
 fn system<P: Protocol<Machine: StateMachine<Command = AnyCommand>, Settings: schemars::JsonSchema>>(
     answer: fn(&P::Ret) -> AnyAnswer,
-) -> Arc<dyn AnySystem> {
+) -> AnySystem {
     let answers =
         move |history: &History<AnyCommand, P::Ret>| history.map(|one| one.op, |one| one.outcome.map(answer));
     SystemUnderTest::<Replicated<P>>::unjudged()

@@ -12,8 +12,6 @@ pub mod multi_paxos;
 mod ballot;
 mod chosen_is_final;
 
-use std::sync::Arc;
-
 use stormglass_kit::Replicated;
 use stormglass_state_machines::{Administered, KeyValueStore, administered_kv};
 use stormglass_subject::{AddEngines, AnySystem, KernelOnly, linearizable_kv};
@@ -35,13 +33,13 @@ pub type MultiPaxosAdmin = Replicated<multi_paxos::MultiPaxos<Administered<KeyVa
 
 /// The systems of this crate, on the kernel.
 #[must_use]
-pub fn systems() -> Vec<Arc<dyn AnySystem>> {
+pub fn systems() -> Vec<AnySystem> {
     systems_on(&KernelOnly)
 }
 
 /// The systems of this crate, on the kernel and the given engines.
 #[must_use]
-pub fn systems_on(engines: &impl AddEngines) -> Vec<Arc<dyn AnySystem>> {
+pub fn systems_on(engines: &impl AddEngines) -> Vec<AnySystem> {
     vec![
         engines.add_to(paxos::judge::subject()).described_by::<paxos::Settings>().erased(),
         engines

@@ -80,7 +80,7 @@ fn detect(app: &App, loaded: &Loaded) -> Result<Option<String>, Box<dyn Error>> 
     let Tally { found: Some(report), runs, .. } = sweep(app, loaded)? else { return Ok(None) };
     let cpu = start.elapsed().as_secs_f64();
     let minimized =
-        minimize_failure(&*loaded.case(&app.registry)?, &report, &loaded.scenario.expect, Effort::DEFAULT, 1);
+        minimize_failure(&loaded.case(&app.registry)?, &report, &loaded.scenario.expect, Effort::DEFAULT, 1);
     let minimized =
         minimized.ok_or_else(|| format!("the failure of {} cannot be minimized", loaded.called))?;
     let Size { nodes, faults, operations, .. } = minimized.change.after;
@@ -94,7 +94,7 @@ fn detect(app: &App, loaded: &Loaded) -> Result<Option<String>, Box<dyn Error>> 
 fn sweep(app: &App, loaded: &Loaded) -> Result<Tally, Box<dyn Error>> {
     let mut tally = Tally::default();
     let sweep = Sweep { seeds: 0..loaded.scenario.seed_range().end, jobs: 1 };
-    let swept = sweep.run(&*loaded.case(&app.registry)?, |report| {
+    let swept = sweep.run(&loaded.case(&app.registry)?, |report| {
         tally.add(report, &loaded.scenario.expect);
         if tally.settled() { ControlFlow::Break(()) } else { ControlFlow::Continue(()) }
     });

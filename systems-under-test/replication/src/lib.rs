@@ -22,8 +22,6 @@ pub mod chain;
 mod common;
 mod judges;
 
-use std::sync::Arc;
-
 use stormglass_kit::Replicated;
 use stormglass_state_machines::KeyValueStore;
 use stormglass_subject::{AddEngines, AnySystem, KernelOnly, linearizable_kv};
@@ -51,13 +49,13 @@ pub type ChainKv = Replicated<chain::Chain<KeyValueStore>>;
 
 /// The systems of this crate, on the kernel.
 #[must_use]
-pub fn systems() -> Vec<Arc<dyn AnySystem>> {
+pub fn systems() -> Vec<AnySystem> {
     systems_on(&KernelOnly)
 }
 
 /// The systems of this crate, on the kernel and the given engines.
 #[must_use]
-pub fn systems_on(engines: &impl AddEngines) -> Vec<Arc<dyn AnySystem>> {
+pub fn systems_on(engines: &impl AddEngines) -> Vec<AnySystem> {
     vec![
         engines.add_to(judges::passive()).described_by::<passive::Settings>().erased(),
         engines

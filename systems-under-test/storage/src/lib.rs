@@ -10,8 +10,6 @@ mod sealed;
 #[cfg(test)]
 mod tests;
 
-use std::sync::Arc;
-
 use stormglass_consensus::RaftKv;
 use stormglass_consensus::raft::{self, dependent_settings};
 use stormglass_state_machines::KeyValueStore;
@@ -19,13 +17,13 @@ use stormglass_subject::{AddEngines, AnySystem, KernelOnly, Migrations, lineariz
 
 /// The systems of this crate, on the kernel.
 #[must_use]
-pub fn systems() -> Vec<Arc<dyn AnySystem>> {
+pub fn systems() -> Vec<AnySystem> {
     systems_on(&KernelOnly)
 }
 
 /// The systems of this crate, on the kernel and on these engines.
 #[must_use]
-pub fn systems_on(engines: &impl AddEngines) -> Vec<Arc<dyn AnySystem>> {
+pub fn systems_on(engines: &impl AddEngines) -> Vec<AnySystem> {
     let migrations = dependent_settings(Migrations::new(), "");
     vec![
         engines

@@ -146,13 +146,13 @@ impl Alerts {
         let invalid = |problem| loaded.error(&problem);
         let case =
             check.clone().added_to(loaded.case_without_alerts(&app.registry)?, promtool.clone(), seed, 1);
-        let report = audited(&*case, seed).map_err(invalid)?;
+        let report = audited(&case, seed).map_err(invalid)?;
         if !report.verdict.is_ok() {
             let again = self.command(app, &loaded.called, &report);
             print(out, &failure_page(&Failure::new(&loaded.scenario, &report, &again)))?;
             return Ok(report.verdict.violation().map_or(ExitStatus::Undecided, |_| ExitStatus::Violated));
         }
-        let test = check.test(&*case, seed).map_err(invalid)?;
+        let test = check.test(&case, seed).map_err(invalid)?;
         let timeline = timeline_text(&check.timeline(promtool, &test).map_err(invalid)?);
         print(out, &format!("OK        {}   seed {seed}   alerts\n\n{timeline}", loaded.scenario.name))?;
         test.assertions().try_for_each(|assertion| print(out, &format!(" passed   {assertion}")))?;
@@ -181,7 +181,7 @@ fn save(
         )));
     }
     let case = loaded.case_without_alerts(&app.registry)?;
-    let test = check.test(&*case, seed).map_err(|problem| loaded.error(&problem))?;
+    let test = check.test(&case, seed).map_err(|problem| loaded.error(&problem))?;
     if file.canonicalize().ok() == check.file().canonicalize().ok() {
         return Err(UsageError::new(format!(
             "`{}` contains the rules; specify another file",

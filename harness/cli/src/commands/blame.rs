@@ -61,7 +61,7 @@ impl Blame {
             ),
         )?;
         let minimized = minimized.map(|it| minimized_case(&app.registry, &it.minimized)).transpose()?;
-        let case: &dyn Case = minimized.as_deref().unwrap_or(&*run.case);
+        let case: &Case = minimized.as_ref().unwrap_or(&run.case);
         let stoppable = stop::stoppable();
         let min = self.forks.unwrap_or(if case.is_costly() { 8 } else { 64 });
         let forks = Forks { min, effort, jobs: cores(), stop: stoppable.flag() };

@@ -67,10 +67,10 @@ pub(crate) struct Bugs {
 /// A planted bug, and the scenario that should find it.
 struct Target<'a> {
     app: &'a App,
-    subject: &'a dyn Subject,
+    subject: &'a Subject,
     bug: &'static Bug,
     scenario: Scenario,
-    case: Box<dyn Case>,
+    case: Case,
 }
 
 /// The result of one search.
@@ -173,7 +173,7 @@ impl Bugs {
         let sweep = Sweep { seeds: first..first + self.limit, jobs: self.jobs.get() };
         let mut tally = Tally::default();
         let start = ProcessTime::now();
-        let swept = sweep.run(&*target.case, |report| {
+        let swept = sweep.run(&target.case, |report| {
             tally.add(report, &target.scenario.expect);
             let is_late = self.cpu.is_some_and(|limit| start.elapsed().as_secs() >= limit);
             let done = tally.settled() || stoppable.requested() || is_late;
@@ -200,9 +200,8 @@ impl Bugs {
             return Ok(Row { bug: target.name(), seed: None, minimized: None, cpu: Duration::ZERO });
         };
         let start = ProcessTime::now();
-        let minimized =
-            minimize(&*target.case, seed, check, self.effort.unwrap_or_default(), self.jobs.get())
-                .map_err(|problem| target.error(&problem))?;
+        let minimized = minimize(&target.case, seed, check, self.effort.unwrap_or_default(), self.jobs.get())
+            .map_err(|problem| target.error(&problem))?;
         Ok(Row { bug: target.name(), seed: Some(seed), minimized, cpu: start.elapsed() })
     }
 }
@@ -211,7 +210,7 @@ impl<'a> Target<'a> {
     fn new(
         app: &'a App,
         scenario: Scenario,
-        subject: &'a dyn Subject,
+        subject: &'a Subject,
         bug: &'static Bug,
     ) -> Result<Target<'a>, UsageError> {
         let case = subject.case(&scenario).map_err(|problem| error(&scenario, &problem))?;
@@ -219,7 +218,7 @@ impl<'a> Target<'a> {
     }
 
     fn name(&self) -> String {
-        format!("{} {}", self.subject.name(), self.bug.name)
+        format!("{} {}", self.subject.name, self.bug.name)
     }
 
     fn error(&self, problem: &Problem) -> UsageError {
@@ -234,11 +233,11 @@ fn error(scenario: &Scenario, problem: &Problem) -> UsageError {
 /// The scenario that should find a bug: its own, or the storm of its system.
 fn scenario_for(
     scenarios: &[Scenario],
-    subject: &dyn Subject,
+    subject: &Subject,
     bug: &Bug,
     only_storm: bool,
 ) -> Result<Scenario, UsageError> {
-    let (name, system) = (bug.name, subject.name());
+    let (name, system) = (bug.name, subject.name);
     let has_bug = |scenario: &&Scenario| scenario.system == system && scenario.bug.as_deref() == Some(name);
     if let Some(own) = scenarios.iter().find(has_bug).filter(|_| !only_storm) {
         return Ok(own.clone());
@@ -252,9 +251,9 @@ fn scenario_for(
     Ok(Scenario { bug: Some(name.to_owned()), expect, ..storm.clone() })
 }
 
-fn storm_of<'s>(scenarios: &'s [Scenario], subject: &dyn Subject) -> Option<&'s Scenario> {
+fn storm_of<'s>(scenarios: &'s [Scenario], subject: &Subject) -> Option<&'s Scenario> {
     let is_storm = |scenario: &&Scenario| scenario.bug.is_none() && scenario.name.ends_with("/storm");
-    scenarios.iter().filter(is_storm).rfind(|scenario| scenario.system == subject.name())
+    scenarios.iter().filter(is_storm).rfind(|scenario| scenario.system == subject.name)
 }
 
 /// The checks that should find a bug.

@@ -86,7 +86,7 @@ impl Compare {
             containers::prepare(&loaded.scenario.params)?;
             let case = loaded.case(&app.registry)?;
             // The users of a stack measure it themselves.
-            let (surveys, case) = if has_survey(&*case) { (true, case) } else { (false, case.measuring()) };
+            let (surveys, case) = if has_survey(&case) { (true, case) } else { (false, case.measuring()) };
             prepared.push(PreparedSweep { loaded, case, seeds, surveys });
         }
         self.html.as_deref().map_or(Ok(()), check_page)?;

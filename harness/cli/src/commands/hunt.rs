@@ -15,7 +15,7 @@ use stormglass_alerts::AlertCheck;
 use stormglass_core::random::Seed;
 use stormglass_core::time::Duration;
 use stormglass_explore::shrink::Effort;
-use stormglass_explore::{Case, Searching, searching};
+use stormglass_explore::{Case, Searching};
 use stormglass_files::Override;
 use stormglass_plan::scenario::Scenario;
 use stormglass_report::needs::beyond_promise;
@@ -69,12 +69,12 @@ impl Hunt {
         let loaded = app.library.load(&self.scenario, &app.registry)?.overridden(&self.set, &app.registry)?;
         containers::prepare(&loaded.scenario.params)?;
         let first = Seed(loaded.scenario.seed_range().start);
-        let case: Arc<dyn Case> = Arc::from(searching(loaded.case(&app.registry)?, first, Searching::Always));
+        let case: Arc<Case> = Arc::from(loaded.case(&app.registry)?.searching(first, Searching::Always));
         let folder = self.output.clone().unwrap_or_else(|| record::usual_folder(&loaded.scenario));
         files::check_folder(&folder)?;
         let (mut record, _lock) = Record::open(&folder, &loaded.scenario)?;
         let real_files = app.real_files_of(&loaded.scenario);
-        let has_changed = record.begin_again_if_changed(&*case, &loaded.scenario, real_files);
+        let has_changed = record.begin_again_if_changed(&case, &loaded.scenario, real_files);
         if has_changed {
             notice("the code under test has changed, so the hunt begins again with its first seed");
         }
@@ -88,7 +88,7 @@ impl Hunt {
         let explainer = Explainer {
             app,
             loaded: &loaded,
-            case: &*case,
+            case: &case,
             folder: &folder,
             effort: self.effort.unwrap_or_default(),
             jobs: self.jobs.get(),

@@ -91,7 +91,7 @@ impl List {
 }
 
 /// The systems with these names; all systems if there are no names.
-fn subjects<'a>(app: &'a App, names: &[String]) -> Result<Vec<&'a dyn Subject>, UsageError> {
+fn subjects<'a>(app: &'a App, names: &[String]) -> Result<Vec<&'a Subject>, UsageError> {
     match names {
         [] => Ok(app.registry.subjects().collect()),
         names => names.iter().map(|name| app.system(name)).collect(),
@@ -100,8 +100,13 @@ fn subjects<'a>(app: &'a App, names: &[String]) -> Result<Vec<&'a dyn Subject>, 
 
 fn systems(app: &App, names: &[String]) -> Result<String, UsageError> {
     let rows = subjects(app, names)?.into_iter().map(|subject| {
-        let (checks, bugs) = (subject.checks().len(), subject.bugs().len());
-        [subject.name().to_owned(), checks.to_string(), bugs.to_string(), subject.roles().join(", ")]
+        let (checks, bugs) = (subject.checks().len(), subject.bugs.len());
+        [
+            subject.name.to_owned(),
+            checks.to_string(),
+            bugs.to_string(),
+            Vec::from_iter(subject.roles.iter().map(|it| it.0)).join(", "),
+        ]
     });
     Ok(columns(["system", "checks", "bugs", "roles of its nodes"], rows))
 }
@@ -124,7 +129,7 @@ fn scenarios(app: &App, names: &[String]) -> Result<String, UsageError> {
 
 fn checks(app: &App, names: &[String]) -> Result<String, UsageError> {
     let rows = subjects(app, names)?.into_iter().flat_map(|subject| {
-        let row = |name: &str, about: &str| [subject.name(), name, about].map(str::to_owned);
+        let row = |name: &str, about: &str| [subject.name, name, about].map(str::to_owned);
         subject.checks().into_iter().map(|check| row(check.name, check.about)).collect::<Vec<_>>()
     });
     Ok(columns(["system", "check", "what must hold"], rows))
@@ -175,7 +180,7 @@ fn bugs(app: &App, names: &[String]) -> Result<String, UsageError> {
     let paragraphs = app.bugs(names)?.into_iter().map(|(subject, bug)| {
         format!(
             "{} {}\n  defect     {}\n  mirrors    {}\n  shows when {}\n  caught by  {}",
-            subject.name(),
+            subject.name,
             bug.name,
             bug.defect,
             bug.mirrors,

@@ -42,8 +42,8 @@ impl New {
         let text = Draft {
             name: &name,
             system,
-            bugs: subject.bugs(),
-            workload: subject.workload(),
+            bugs: subject.bugs,
+            workload: subject.workload,
             settings: &subject.settings(),
             schema: &schema::line(name.matches('/').count()),
             command: app.called(),

@@ -153,11 +153,11 @@ impl Replay {
             let mut steps = run.case.walk(run.seed).map_err(|problem| run.error(&problem))?;
             names.legend().iter().for_each(|legend| notice(&format!("note: {legend}")));
             let Some(time) = self.at else {
-                return walk::step(&mut *steps, &mut std::io::stdin().lock(), out);
+                return walk::step(&mut steps, &mut std::io::stdin().lock(), out);
             };
-            let status = walk::show_state_at(&mut *steps, time, &hosts, out)?;
+            let status = walk::show_state_at(&mut steps, time, &hosts, out)?;
             if let Some(folder) = &self.save_files {
-                saved_files::save(&*steps, &hosts, folder, out)?;
+                saved_files::save(&steps, &hosts, folder, out)?;
             }
             return Ok(status);
         }
@@ -245,10 +245,10 @@ impl Replay {
         if self.format == ReplayFormat::Html {
             let report = run.report()?;
             let messages = self.messages.unwrap_or_default();
-            html_page::write(&app.registry, &*run.case, &shown.failure(&report), messages, cores(), out)?;
+            html_page::write(&app.registry, &run.case, &shown.failure(&report), messages, cores(), out)?;
             return conclude(&report);
         }
-        let report = traced(&*run.case, run.seed, Tracing::On).map_err(|problem| run.error(&problem))?;
+        let report = traced(&run.case, run.seed, Tracing::On).map_err(|problem| run.error(&problem))?;
         let Some(trace) = &report.trace else {
             let name = &run.scenario.name;
             return Err(UsageError::new(match report.verdict.check() {

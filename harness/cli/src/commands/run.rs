@@ -11,8 +11,8 @@ use stormglass_alerts::{AlertCheck, needs_promtool};
 use stormglass_console::kept::judging::denies_stale;
 use stormglass_core::random::Seed;
 use stormglass_core::verdict::{Undecided, Verdict};
+use stormglass_explore::Searching;
 use stormglass_explore::survey::has_survey;
-use stormglass_explore::{Searching, searching};
 use stormglass_files::Override;
 use stormglass_files::compose_files::is_compose;
 use stormglass_logging::Directives;
@@ -269,9 +269,9 @@ impl Run {
         });
         let is_default = self.seeds.is_none() && !self.is_tour();
         // The tries of a survey take the place of those of the search.
-        let surveys = is_default && has_survey(&*case);
+        let surveys = is_default && has_survey(&case);
         let by_default = if is_default && !surveys { Searching::ForPrograms } else { Searching::Never };
-        Ok(PreparedSweep { loaded, case: searching(case, Seed(seeds.start), by_default), seeds, surveys })
+        Ok(PreparedSweep { loaded, case: case.searching(Seed(seeds.start), by_default), seeds, surveys })
     }
 
     /// Runs the kept plans before all scenarios. If scenarios were named, only they run.

@@ -3,7 +3,7 @@
 use std::path::{Path, PathBuf};
 
 use stormglass_alerts::AlertCheck;
-use stormglass_explore::{Case, Registry, Subject, unreached_points};
+use stormglass_explore::{Case, Registry, unreached_points};
 use stormglass_files::compose_files::is_compose;
 use stormglass_files::composed::Composed;
 use stormglass_files::{Override, Source};
@@ -43,7 +43,7 @@ impl Loaded {
         source: Option<Composed>,
         registry: &Registry,
     ) -> Loaded {
-        let migrations = registry.get(&scenario.system).map(Subject::migrations).unwrap_or_default();
+        let migrations = registry.get(&scenario.system).map(|it| it.migrations.clone()).unwrap_or_default();
         let warnings = migrations.apply_to_scenario(&mut scenario);
         let neighbors = Neighbors::Folder(PathBuf::new());
         Loaded {
@@ -124,7 +124,7 @@ impl Loaded {
     ///
     /// # Errors
     /// If its system does not exist, or lacks something that the scenario uses.
-    pub fn case(&self, registry: &Registry) -> Result<Box<dyn Case>, UsageError> {
+    pub fn case(&self, registry: &Registry) -> Result<Case, UsageError> {
         let case = self.case_without_alerts(registry)?;
         let Some(check) = self.alerts().map_err(|problem| self.error(&problem))? else { return Ok(case) };
         Ok(check.sampling(case, &self.scenario))
@@ -148,7 +148,7 @@ impl Loaded {
     }
 
     /// As [`Loaded::case`], but no run tests alerting rules.
-    pub(crate) fn case_without_alerts(&self, registry: &Registry) -> Result<Box<dyn Case>, UsageError> {
+    pub(crate) fn case_without_alerts(&self, registry: &Registry) -> Result<Case, UsageError> {
         let subject = registry.get(&self.scenario.system).ok_or_else(|| {
             self.error(&Problem::unknown("system", "system", &self.scenario.system, &registry.names()))
         })?;
@@ -156,7 +156,7 @@ impl Loaded {
         warn_about(name, &self.warnings);
         let case = subject.case(&self.scenario).map_err(|problem| self.error(&problem))?;
         let faults = self.scenario.faults.iter().map(|fault| &fault.inject);
-        let mut more = unreached_points(&*case, faults, self.scenario.seed_range());
+        let mut more = unreached_points(&case, faults, self.scenario.seed_range());
         more.extend(case.warnings().iter().filter(|warning| !self.warnings.contains(warning)).cloned());
         let Scenario { params, nemesis, faults, .. } = &self.scenario;
         if params.contains_key("stack") && nemesis.is_none() && faults.is_empty() {

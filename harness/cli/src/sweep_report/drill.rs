@@ -25,13 +25,13 @@ pub(super) fn print_drill(app: &App, results: &[SweepResult], out: &mut dyn Writ
     let loaded = app.library.load(&drill.scenario, &app.registry)?;
     let seed = Seed(loaded.scenario.first_seed);
     let case = loaded.case_without_alerts(&app.registry)?;
-    let page = page(drill, &loaded, &*case, seed).map_err(|problem| loaded.error(&problem))?;
+    let page = page(drill, &loaded, &case, seed).map_err(|problem| loaded.error(&problem))?;
     print(out, &format!("\nDrill: {}, seed {seed}. {}\n\n{page}\n", drill.scenario, loaded.scenario.about))?;
     print(out, &format!(" replay   {}", app.line(&format!("replay {} --seed {seed}", loaded.called))))
 }
 
 /// The timeline, and the figures that have bounds.
-fn page(drill: &Drill, loaded: &Loaded, case: &dyn Case, seed: Seed) -> Result<String, Problem> {
+fn page(drill: &Drill, loaded: &Loaded, case: &Case, seed: Seed) -> Result<String, Problem> {
     let mut report = case.run(seed, Tracing::Overview)?;
     let (plan, simulation) = case.start(seed)?;
     let faults = simulation.finish().injected_faults;

@@ -84,7 +84,7 @@ impl FailurePages<'_> {
         let case = (minimized.is_none() && !stop::is_overdue())
             .then(|| self.case(result, &result.scenario))
             .flatten();
-        let shown = case.map_or_else(|| report.clone(), |case| with_timeline(&*case, report.clone()));
+        let shown = case.map_or_else(|| report.clone(), |case| with_timeline(&case, report.clone()));
         let options = self.effort.filter(|_| shown_by.is_some()).map(shrink_options).unwrap_or_default();
         let command = |name: &str| self.app.line(&format!("{name} {} --seed {}", result.called, report.seed));
         let (replay, keep) = (extended(&command("replay"), &options), command("keep"));
@@ -142,7 +142,7 @@ impl FailurePages<'_> {
         Some(file.file_name()?.to_string_lossy().into_owned())
     }
 
-    fn case(&self, result: &SweepResult, scenario: &Scenario) -> Option<Box<dyn Case>> {
+    fn case(&self, result: &SweepResult, scenario: &Scenario) -> Option<Case> {
         let shared = result.case.as_ref().and_then(|case| case.shared());
         let case = shared.or_else(|| self.app.registry.get(&scenario.system)?.case(scenario).ok())?;
         Some(match self.log {
@@ -181,7 +181,7 @@ impl FailurePages<'_> {
         let file = html_page::file_in(folder, &name, failure.report.seed);
         if !is_written {
             files::replace(&file, |out| {
-                html_page::write(&self.app.registry, &*case, failure, Messages::Selected, self.jobs, out)
+                html_page::write(&self.app.registry, &case, failure, Messages::Selected, self.jobs, out)
             })?;
         }
         self.written

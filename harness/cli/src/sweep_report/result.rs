@@ -27,7 +27,7 @@ pub(crate) struct SweepResult {
     /// What the runs have shown that is no verdict.
     pub(crate) remarks: Vec<String>,
     /// The case that still has the boots of the sweep.
-    pub(crate) case: Option<Box<dyn Case>>,
+    pub(crate) case: Option<Case>,
     /// The failure that was minimized while the sweep paused.
     pub(crate) early: OnceLock<(Seed, Arc<MinimizedRun>)>,
 }

@@ -89,7 +89,7 @@ pub(super) fn print_example(
         return Ok(());
     };
     let Scenario { system, bug, .. } = &result.scenario;
-    let bugs = pages.app.registry.get(system).map_or(&[][..], |subject| subject.bugs());
+    let bugs = pages.app.registry.get(system).map_or(&[][..], |subject| subject.bugs);
     let defect =
         bugs.iter().find(|planted| Some(planted.name) == bug.as_deref()).map_or("", |bug| bug.defect);
     print(

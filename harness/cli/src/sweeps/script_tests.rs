@@ -79,7 +79,7 @@ fn run_together(
     let (sender, reports) = mpsc::sync_channel(sweep.jobs);
     // A run cannot be interrupted, so this thread is left behind if the process must end.
     let thread = thread::spawn(move || {
-        let cases: Vec<&dyn Case> = tests.iter().map(|test| &*test.case).collect();
+        let cases: Vec<&Case> = tests.iter().map(|test| &test.case).collect();
         run_tests(&sweep, &cases, &mut |test, report| match sender.send((test, report)).is_err()
             || stop.load(Ordering::Relaxed)
         {

@@ -20,14 +20,14 @@ use crate::sweep_report::SweepResult;
 
 /// Adds the experiments to a result. `show` gets its tally after each of them.
 pub(super) fn run(
-    case: &Arc<dyn Case>,
+    case: &Arc<Case>,
     result: &mut SweepResult,
     (jobs, stoppable): (usize, &Stoppable),
     show: &mut dyn FnMut(&Tally),
 ) -> Result<(), Problem> {
     let ((sender, reports), case, stop) = (mpsc::channel(), Arc::clone(case), stoppable.flag());
     let thread = thread::spawn(move || {
-        run_survey(&*case, jobs, &mut |so_far, report| {
+        run_survey(&case, jobs, &mut |so_far, report| {
             let head = (so_far.experiments.len() == 1)
                 .then(|| Resilience { experiments: Vec::new(), ..so_far.clone() });
             let is_sent = sender.send((head, so_far.experiments.last().cloned(), report)).is_ok();

@@ -165,7 +165,7 @@ impl Keeper<'_> {
                     .help("`keep` without --renew makes one from a failing plan"),
             ));
         };
-        let report = audited(&*kept.exact.case, Seed(0)).map_err(in_file)?;
+        let report = audited(&kept.exact.case, Seed(0)).map_err(in_file)?;
         let digest =
             report.verdict.violation().filter(|_| !kept.has_outdated_premise()).map(|_| report.digest);
         let summary = match if digest.is_some() { Tested::Exact } else { kept.test() } {
@@ -199,8 +199,8 @@ impl Keeper<'_> {
             }
         };
         let Summary::Fails(FailedRun { case, .. }) = summary else { return Ok(Some(summary)) };
-        let report = audited(&*case, Seed(0)).map_err(in_file)?;
-        let minimized = minimize(&*case, Seed(0), report.verdict.check(), minimizer.effort, minimizer.jobs)
+        let report = audited(&case, Seed(0)).map_err(in_file)?;
+        let minimized = minimize(&case, Seed(0), report.verdict.check(), minimizer.effort, minimizer.jobs)
             .map_err(in_file)?;
         let minimized = minimized.ok_or_else(|| {
             in_file(Problem::new("", format!("its failing run cannot be minimized: {}", report.verdict)))

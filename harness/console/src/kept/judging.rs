@@ -130,7 +130,7 @@ pub(crate) fn beyond_exact_run(
     let judge = Judge::new(console, file, &source, &kept, failure_page)?;
     let tested = judge.test();
     let (case, name) = match &tested {
-        Tested::Exact => (&*kept.exact.case, "its run with the present settings of its scenario"),
+        Tested::Exact => (&kept.exact.case, "its run with the present settings of its scenario"),
         Tested::Variant(run) => (&*run.case, &run.name[..]),
         Tested::Undecided { evidence, .. } => return Ok((judge.undecided(evidence), ExitStatus::Undecided)),
         Tested::Passed(Evidence { counts, .. }) => {
@@ -172,7 +172,7 @@ impl<'j> Judge<'j> {
     }
 
     fn must_pass(&self) -> Result<Passed, String> {
-        let (exact, mut passed) = (&*self.kept.exact.case, Passed::default());
+        let (exact, mut passed) = (&self.kept.exact.case, Passed::default());
         if self.kept.file.is_none() {
             let report = run(exact)?;
             if !report.verdict.is_ok() {
@@ -208,7 +208,7 @@ impl<'j> Judge<'j> {
                 let reason = format!(
                     "The exact plan of this kept failure passes, but {name} fails{followed}. Its bug is not fixed, or there is another one."
                 );
-                Err(self.page_of_other(&*case, &reason)?)
+                Err(self.page_of_other(&case, &reason)?)
             }
             Tested::Undecided { evidence, .. } => Err(self.undecided(&evidence)),
             Tested::Passed(Evidence { counts, stale }) => {
@@ -225,11 +225,11 @@ impl<'j> Judge<'j> {
     }
 
     fn must_fail(&self, expect: &Expect) -> Result<Passed, String> {
-        let (exact, correct) = (&*self.kept.exact.case, self.kept.exact.correct_version.as_deref());
+        let (exact, correct) = (&self.kept.exact.case, self.kept.exact.correct_version.as_ref());
         let report = run(exact)?;
         if let Some(missing) = missing_violation(expect, &report) {
             if let Tested::Variant(FailedRun { case, name }) = self.test()
-                && missing_violation(expect, &run(&*case)?).is_none()
+                && missing_violation(expect, &run(&case)?).is_none()
             {
                 let evidence = format!(
                     "its exact plan has lost the expected violation, but {name} shows it{}",
@@ -279,14 +279,14 @@ impl<'j> Judge<'j> {
     }
 
     /// `plan` is the file that replays the run.
-    fn page(&self, case: &dyn Case, mut report: Report, plan: &Path, reason: &str) -> String {
+    fn page(&self, case: &Case, mut report: Report, plan: &Path, reason: &str) -> String {
         case.diagnose(&mut report);
         let replay = self.console.caller.line_for("replay", plan);
         format!("{}\n\n{reason}", (self.page)(&Failure::new(&self.scenario, &report, &replay)))
     }
 
     /// The page of a plan that the file does not contain. It is saved among the failures.
-    fn page_of_other(&self, case: &dyn Case, reason: &str) -> Result<String, String> {
+    fn page_of_other(&self, case: &Case, reason: &str) -> Result<String, String> {
         let name = self.file.file_stem().unwrap_or_default().to_string_lossy();
         let stem = files::stem(&self.scenario.name);
         let plan = failures_folder()
@@ -299,6 +299,6 @@ impl<'j> Judge<'j> {
     }
 }
 
-fn run(case: &dyn Case) -> Result<Report, String> {
+fn run(case: &Case) -> Result<Report, String> {
     audited(case, Seed(0)).map_err(|problem| problem.to_string())
 }

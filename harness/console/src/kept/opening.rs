@@ -7,7 +7,7 @@ use stormglass_files::Source;
 use crate::exit::UsageError;
 
 /// Prepares the scenario that a kept failure names.
-pub type FindScenario<'f> = &'f dyn Fn(&Origin) -> Result<Box<dyn Case>, UsageError>;
+pub type FindScenario<'f> = &'f dyn Fn(&Origin) -> Result<Case, UsageError>;
 
 pub(crate) struct Opened {
     pub(crate) kept: Kept,
@@ -28,7 +28,7 @@ pub(crate) fn open(
     let named = KeptFile::read(source)?.and_then(|file| file.origin);
     let origin = given.or(named).unwrap_or(Origin { scenario: head.scenario, set: Vec::new() });
     let scenario = find(&origin);
-    let kept = Kept::open(subject, source, scenario.as_deref().ok())?;
+    let kept = Kept::open(subject, source, scenario.as_ref().ok())?;
     let missing = scenario.err().map(|error| {
         let error = error.to_string();
         let why = error.lines().next().unwrap_or_default().trim_start_matches("error: ");

@@ -38,8 +38,6 @@ pub enum Traced<'v, S: System> {
     Event(&'v S::Event),
 }
 
-pub type DetailsOf<S> = fn(&Traced<'_, S>) -> Details;
-
 /// Something that the simulator has done or observed. It prints as the text of its record.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Note {

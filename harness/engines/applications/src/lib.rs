@@ -19,7 +19,7 @@ use stormglass_turmoil::TurmoilHosts;
 
 /// The applications with their checks. They are compiled only here.
 #[must_use]
-pub fn systems() -> Vec<Arc<dyn AnySystem>> {
+pub fn systems() -> Vec<AnySystem> {
     vec![
         linearizable_kv::<Hosted<axum::AxumKv>>().engine(TurmoilHosts).without_kernel().erased(),
         linearizable_kv::<Hosted<tonic::TonicKv>>().engine(TurmoilHosts).without_kernel().erased(),

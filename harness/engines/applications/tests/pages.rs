@@ -83,7 +83,7 @@ fn at(millis: u64) -> Time {
     Time::ZERO + Duration::from_millis(millis)
 }
 
-fn case(sides: u64, faults: &[&str]) -> Box<dyn Case> {
+fn case(sides: u64, faults: &[&str]) -> Case {
     let text = format!(
         r#"name = "roll"
         about = "The die is lucky."
@@ -102,7 +102,7 @@ fn case(sides: u64, faults: &[&str]) -> Box<dyn Case> {
     app.library.load("roll", &app.registry).unwrap().case(&app.registry).unwrap()
 }
 
-fn blame(case: &dyn Case, jobs: usize) -> Blame {
+fn blame(case: &Case, jobs: usize) -> Blame {
     let seed = (0..50).map(Seed).find(|&seed| !case.run(seed, Tracing::Off).unwrap().verdict.is_ok());
     let forks = Forks { min: 256, effort: Effort::DEFAULT, jobs, stop: &AtomicBool::new(false) };
     case.blame(seed.unwrap(), "panic", &forks).unwrap().unwrap()
@@ -136,16 +136,16 @@ fn a_run_that_panics_has_its_clocks_milestones_and_states() {
 #[test]
 fn blame_finds_the_roll_and_its_odds_with_any_number_of_jobs() {
     let case = case(4, &[]);
-    let found = blame(&*case, 1);
+    let found = blame(&case, 1);
     let decided = found.moment.decided().unwrap();
     assert_eq!((decided.after.after, decided.after.fails), (at(30), 256));
     assert!((43..=85).contains(&decided.before.unwrap().fails), "{decided:?}");
-    assert_eq!(blame(&*case, 3), found);
+    assert_eq!(blame(&case, 3), found);
 }
 
 #[test]
 fn blame_finds_the_fault_that_is_needed() {
-    let found = blame(&*case(NEVER, &[JUMP, CRASH]), 2);
+    let found = blame(&case(NEVER, &[JUMP, CRASH]), 2);
     let decided = found.moment.decided().unwrap();
     assert_eq!((decided.mode, decided.after.after), (ForkMode::ReseededWithoutFaults, at(55)));
     assert!(decided.what[0].contains("crash"), "{decided:?}");
@@ -161,7 +161,7 @@ fn states_that_change_the_run_are_left_out() {
 
 #[test]
 fn a_failure_that_does_not_repeat_is_no_pass() {
-    let report = stormglass_explore::audited(&*case(FICKLE, &[]), Seed(1)).unwrap();
+    let report = stormglass_explore::audited(&case(FICKLE, &[]), Seed(1)).unwrap();
     assert_eq!(report.verdict.check(), "determinism");
 }
 
@@ -171,7 +171,7 @@ fn a_page_names_untested_faults_and_verdicts_of_the_original_run() {
     let blame =
         case.blame(Seed(0), "panic", &Forks { min: 64, effort: Effort::DEFAULT, jobs: 1, stop }).unwrap();
     let options = Options { effort: Effort::DEFAULT, jobs: 1, stop: &AtomicBool::new(false), watch: &|_| {} };
-    let minimized = case.shrink(Seed(0), "panic", &options).unwrap();
+    let minimized = case.shrink(Seed(0), "panic", &options, None).unwrap();
     let (recording, incident) = case.record_incident(Seed(0), Messages::All).unwrap();
     let (mut report, scenario) = (recording.report.clone(), stormglass::Scenario::named("roll"));
     report.verdicts.push(Violation::new("other", "it is gone").into());

@@ -11,7 +11,7 @@ use stormglass::{Registry, Scenario};
 use stormglass_explore::Case;
 use stormglass_explore::incident::Messages;
 
-fn case(system: &str, profile: Profile) -> Box<dyn Case> {
+fn case(system: &str, profile: Profile) -> Case {
     let ms = Duration::from_millis;
     let scenario = Scenario::named("applications/short")
         .about("An application in a short storm.")

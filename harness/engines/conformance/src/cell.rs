@@ -45,7 +45,7 @@ impl Cell {
 
     /// Runs a case with this seed, and records the effect of this kind of fault.
     #[must_use]
-    pub fn of(case: &dyn Case, seed: u64, kind: Option<Kind>) -> Cell {
+    pub fn of(case: &Case, seed: u64, kind: Option<Kind>) -> Cell {
         match audited(case, Seed(seed)) {
             Ok(report) => Cell::from_report(&report, kind),
             Err(problem) => Cell {

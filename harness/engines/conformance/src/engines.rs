@@ -46,7 +46,7 @@ pub fn registry() -> Registry {
 /// # Panics
 /// If the scenario is invalid or the engine is not built in. All callers use scenarios of this project.
 #[must_use]
-pub fn case(name: &str, text: &str, engine: EngineId) -> Box<dyn Case> {
+pub fn case(name: &str, text: &str, engine: EngineId) -> Case {
     case_of(&scenario(name, text), engine)
 }
 
@@ -65,7 +65,7 @@ pub fn scenario(name: &str, text: &str) -> Scenario {
 /// # Panics
 /// If the scenario is invalid or the engine is not built in.
 #[must_use]
-pub fn case_of(scenario: &Scenario, engine: EngineId) -> Box<dyn Case> {
+pub fn case_of(scenario: &Scenario, engine: EngineId) -> Case {
     let registry = registry();
     let subject = registry.get(&scenario.system).expect("the scenario names a registered system");
     let refused = |problem| panic!("{} on {}: {problem}", scenario.name, engine.name());

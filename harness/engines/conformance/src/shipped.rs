@@ -77,10 +77,10 @@ pub fn run_virtual(
     };
     if scenario.expect.is_ok() {
         return Ok(
-            check_seeds(scenario, &*case, limits.seeds)?.map_or_else(false_alarm, ScenarioResult::Passed)
+            check_seeds(scenario, &case, limits.seeds)?.map_or_else(false_alarm, ScenarioResult::Passed)
         );
     }
-    let tally = sweep(scenario, &*case, limits.limit)?;
+    let tally = sweep(scenario, &case, limits.limit)?;
     let (Outcome::Found, Some(found)) = (tally.outcome(scenario), &tally.found) else {
         return Ok(ScenarioResult::NotFound(limits.limit));
     };
@@ -98,7 +98,7 @@ pub fn run_real_time(scenarios: &[Scenario], seeds: u64) -> Vec<ScenarioResult> 
         (0..scenarios.len()).flat_map(|index| (0..seeds).map(move |seed| (index, seed))).collect();
     let results = run_parallel(&runs, |&(index, seed)| {
         let run =
-            case(&correct(&scenarios[index]), EngineId::Tokio).and_then(|case| audited(&*case, Seed(seed)));
+            case(&correct(&scenarios[index]), EngineId::Tokio).and_then(|case| audited(&case, Seed(seed)));
         match run {
             Ok(report) if report.verdict.is_ok() => ScenarioResult::Passed(1),
             Ok(report) => false_alarm(report),
@@ -137,21 +137,21 @@ fn correct(scenario: &Scenario) -> Scenario {
     Scenario { bug: None, expect: Expect::Ok, ..scenario.clone() }
 }
 
-fn case(scenario: &Scenario, engine: EngineId) -> Result<Box<dyn Case>, Problem> {
+fn case(scenario: &Scenario, engine: EngineId) -> Result<Case, Problem> {
     let registry = registry();
     let subject = registry.get(&scenario.system).expect("the scenario names a registered system");
     subject.case(scenario)?.on(engine.name())
 }
 
 /// Returns the number of seeds if all pass, or the first report that does not.
-fn check_seeds(scenario: &Scenario, case: &dyn Case, seeds: u64) -> Result<Result<u64, Report>, Problem> {
+fn check_seeds(scenario: &Scenario, case: &Case, seeds: u64) -> Result<Result<u64, Report>, Problem> {
     let tally = sweep(scenario, case, seeds)?;
     let wrong = tally.first_violation().or(tally.first_unknown.as_ref()).cloned();
     Ok(wrong.map_or(Ok(tally.runs), Err))
 }
 
 /// Runs seeds until the bug is found or a correct system fails.
-fn sweep(scenario: &Scenario, case: &dyn Case, seeds: u64) -> Result<Tally, Problem> {
+fn sweep(scenario: &Scenario, case: &Case, seeds: u64) -> Result<Tally, Problem> {
     let mut tally = Tally::default();
     let jobs = thread::available_parallelism().map_or(1, NonZero::get);
     Sweep { seeds: 0..seeds, jobs }.run(case, |report| {

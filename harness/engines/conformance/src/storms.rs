@@ -54,7 +54,7 @@ pub fn storms_lasting(seconds: u64) -> [Storm; 6] {
 impl Storm {
     /// Prepares the storm for an engine.
     #[must_use]
-    pub fn case_on(&self, engine: EngineId) -> Box<dyn Case> {
+    pub fn case_on(&self, engine: EngineId) -> Case {
         case_of(&self.scenario(), engine)
     }
 

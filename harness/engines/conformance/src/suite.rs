@@ -57,7 +57,7 @@ impl RowSubject {
     pub fn run_on(&self, engine: EngineId, tries: u64) -> Cell {
         match self {
             RowSubject::Fault(kind) => {
-                Cell::of(&*case(kind.name(), &kinds::scenario(*kind), engine), 1, Some(*kind))
+                Cell::of(&case(kind.name(), &kinds::scenario(*kind), engine), 1, Some(*kind))
             }
             RowSubject::Storm(name, seed) => {
                 let storm = SHIPPED.iter().find(|storm| storm.name == *name);
@@ -67,7 +67,7 @@ impl RowSubject {
             RowSubject::Bug(bug) if engine == EngineId::Tokio => run_bug_in_real_time(bug, engine, tries),
             RowSubject::Bug(bug) => match find_bug(bug, engine, BUG_SEEDS, cores()) {
                 Ok(BugSearch::Found(seed, _)) => {
-                    let cell = Cell::of(&*case(bug.name, bug.text, engine), seed, None);
+                    let cell = Cell::of(&case(bug.name, bug.text, engine), seed, None);
                     Cell { note: format!("seed {seed}"), ..cell }
                 }
                 Ok(search) => Cell::ok(search.to_string()),
@@ -129,7 +129,7 @@ pub fn run(
 fn run_bug_in_real_time(bug: &Bug, engine: EngineId, tries: u64) -> Cell {
     let case = case(bug.name, bug.text, engine);
     let seeds: Vec<u64> = (0..tries).collect();
-    let cells = run_parallel(&seeds, |&seed| Cell::of(&*case, seed, None));
+    let cells = run_parallel(&seeds, |&seed| Cell::of(&case, seed, None));
     let shown = cells.iter().filter(|cell| matches!(cell.result, CellResult::Violated(_))).count();
     let note = format!("{shown} of {tries}");
     let cell = cells.into_iter().find(|cell| cell.result != CellResult::Ok);

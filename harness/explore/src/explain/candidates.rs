@@ -61,7 +61,7 @@ impl Candidates<'_> {
             return (Attempt { finding: None, work: RUN_COST }, None);
         };
         let leaves_promise = !trial.unpromised().is_empty() && self.trial.unpromised().is_empty();
-        if leaves_promise || check_plan(&*trial.setup.subject, &*trial.system, &trial.plan).is_err() {
+        if leaves_promise || check_plan(&trial.setup.subject, &*trial.system, &trial.plan).is_err() {
             return (Attempt { finding: None, work: 0 }, None);
         }
         let CheckResult { finding, identity, failed, cause, mut work, observed } =
@@ -129,7 +129,7 @@ fn result(
             ((check == PANIC).then_some((finding, identity)), OutageCause::default())
         }
     };
-    let work = work + trial.setup.subject.extra_cost() + fresh_thread::cost(&*trial.system);
+    let work = work + trial.setup.subject.extra_cost + fresh_thread::cost(&*trial.system);
     let (finding, identity) = found.unzip();
     let failed = finding.as_ref().and_then(|it| it.at).or(panicked);
     CheckResult { finding, identity, failed, cause, work, observed }

@@ -177,7 +177,7 @@ impl Minimizing<'_> {
         let is_short = trial.setup.tried.is_some() && options.effort == Effort::DEFAULT;
         let failure = costly::Failure {
             is_short,
-            subject: &*trial.setup.subject,
+            subject: &trial.setup.subject,
             facts: trial.system.facts(),
             plan: start,
             premise,

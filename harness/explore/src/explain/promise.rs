@@ -20,7 +20,7 @@ use super::diagnosis::depends_on_plan;
 use crate::identity::Identity;
 use crate::judging::needs::{GentlerRuns, Symptom};
 use crate::prepare::promise::Counted;
-use crate::prepare::{Prepared, Trial};
+use crate::prepare::{Case, Trial};
 use crate::report::{Report, TARGETS};
 
 /// How many varied plans within the promise must pass before a failure is called beyond it, and how many if the system is costly.
@@ -30,7 +30,7 @@ const COSTLY_NEIGHBOURS: u64 = 2;
 const IS_GENTLER: &str =
     "This seed also fails with faults or disks beyond `promises`. The run shown here stays within them.";
 
-impl Prepared {
+impl Case {
     /// The trial that counts for a seed.
     pub(crate) fn counted_trial(&self, seed: Seed) -> Result<Trial, Problem> {
         let (trial, report) = self.settled(self.supported_trial(seed)?, seed, false)?;

@@ -263,7 +263,7 @@ fn record_spans(
 /// Empty if a monitor panics when the run stops. The report already contains that panic.
 fn traffic(trial: &Trial, simulation: Box<dyn Simulation>) -> Traffic {
     let plan = &*trial.plan;
-    let run = catch_panic(|| simulation.stop()).ok().filter(|_| trial.setup.subject.has_requests());
+    let run = catch_panic(|| simulation.stop()).ok().filter(|_| trial.setup.subject.has_requests);
     run.map(|run| Traffic::of(plan, &run.request_results(plan))).unwrap_or_default()
 }
 

@@ -66,10 +66,10 @@ impl Repeatable for Trial {
                     events: &events,
                     contrast: &contrast,
                     details: &violation.details,
-                    vocabulary: &self.setup.subject.vocabulary(&self.plan),
+                    vocabulary: &self.setup.subject.programs.vocabulary(&self.plan),
                     names: &self.host_names(),
                 };
-                timeline::with_story(timeline::of_system(&*self.setup.subject, violation, &run), story)
+                timeline::with_story(timeline::of_system(self, violation, &run), story)
             }
             (_, None) if !story.is_empty() => {
                 timeline::with_story(timeline::faults(plan, &run.injected_faults, &self.host_names()), story)
@@ -99,21 +99,21 @@ impl Repeatable for Trial {
             invoked: operations.len(),
             succeeded: operations.iter().filter(|operation| operation.outcome.ok().is_some()).count(),
             effects,
-            common_figures: measures.as_ref().filter(|_| self.setup.subject.has_requests()).map_or(
+            common_figures: measures.as_ref().filter(|_| self.setup.subject.has_requests).map_or(
                 Vec::new(),
                 |measures| {
                     figures::common(
                         &described.plan,
                         &outline,
                         measures.as_ref().ok(),
-                        self.setup.subject.finds_losses(),
+                        self.setup.subject.finds_losses,
                     )
                 },
             ),
             distributions: measures
                 .iter()
                 .flatten()
-                .filter(|_| self.setup.subject.has_requests())
+                .filter(|_| self.setup.subject.has_requests)
                 .flat_map(Measures::distributions)
                 .collect(),
             alerts_checked: false,

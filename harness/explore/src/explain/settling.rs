@@ -18,7 +18,7 @@ use stormglass_plan::problem::Problem;
 
 use super::audit::run_catching_panics;
 use super::reporting::is_about_liveness;
-use crate::prepare::{PlanSource, Prepared, Trial};
+use crate::prepare::{Case, PlanSource, Trial};
 use crate::report::Report;
 use crate::run::panics::catch_panic;
 use crate::run::{boots, watchdog};
@@ -34,7 +34,7 @@ const NEW_WORK: usize = 12;
 /// One storm in this many keeps its whole phase, because a system can also fail long after it seems to have recovered.
 const WHOLE: u64 = 4;
 
-impl Prepared {
+impl Case {
     /// The trial with the settle phase that it needs, and its report if it has just run. With `runs`, it does.
     pub(crate) fn settled(
         &self,
@@ -118,7 +118,7 @@ fn shorten(trial: &Trial) -> Result<(Trial, Report), Problem> {
 /// The first time from `earliest` on at which the nodes have been steady for a while. The run is left as a copy, from which both plans can continue.
 fn steady_time(trial: &Trial, earliest: Time, latest: Time) -> Option<Time> {
     let (plan, quiet) = (&trial.plan, QUIET[usize::from(trial.setup.tried.is_some())]);
-    let has_leaders = trial.system.roles().is_some_and(|roles| roles.contains(&Role::LEADER));
+    let has_leaders = trial.system.roles().contains(&Role::LEADER);
     let look = || {
         let _watched = watchdog::watch(trial);
         let mut run = boots::start(trial, Tracing::Off);

@@ -40,7 +40,7 @@ use stormglass_plan::engine::InjectedFault;
 use stormglass_plan::plan::Plan;
 
 use stormglass_subject::vocabulary::Vocabulary;
-use stormglass_subject::{AnySystem, ClientHistory, Simulation};
+use stormglass_subject::{ClientHistory, Simulation};
 
 use crate::host_names::HostNames;
 use crate::names::PANIC;
@@ -127,9 +127,9 @@ pub(crate) fn with_story(mut lines: Vec<Line>, story: Vec<(Time, String)>) -> Ve
 }
 
 /// The timeline of a violation without the routine records of its system, and with some output of its programs.
-pub(crate) fn of_system(system: &dyn AnySystem, violation: &Violation, run: &TracedRun<'_>) -> Vec<Line> {
-    let (records, violation) = (run.events, &with_revealing_read(system, violation, run));
-    if !system.facts().has_operating_system
+pub(crate) fn of_system(trial: &Trial, violation: &Violation, run: &TracedRun<'_>) -> Vec<Line> {
+    let (records, violation) = (run.events, &with_revealing_read(trial, violation, run));
+    if !trial.system.facts().has_operating_system
         && records.iter().all(|it| !matches!(it.details, Details::Routine | Details::Output(_)))
     {
         return lines(&of_violation(violation, run, false), run);
@@ -150,15 +150,17 @@ pub(crate) fn of_system(system: &dyn AnySystem, violation: &Violation, run: &Tra
 }
 
 /// A verdict about lost writes may name only these. The story ends with the last read that lacks one of them.
-fn with_revealing_read(system: &dyn AnySystem, violation: &Violation, run: &TracedRun<'_>) -> Violation {
+fn with_revealing_read(trial: &Trial, violation: &Violation, run: &TracedRun<'_>) -> Violation {
     let (mut violation, all) = (violation.clone(), run.outline.operations());
     let is_read = |id: &OperationId| all[id.0].op == "read" && all[id.0].outcome.ok().is_some();
     let reveals = |read: &OperationId| {
         let span = all[read.0].completed.map(|end| all[read.0].invoked.at..end.at + Duration::from_nanos(1));
-        let missing = span.map(|span| system.writes_missing_in(run.history, span)).unwrap_or_default();
+        let missing = span.map(|span| trial.system.writes_missing_in(run.history, span)).unwrap_or_default();
         violation.operations.iter().any(|write| missing.contains(write))
     };
-    if system.finds_losses() && !violation.operations.is_empty() && !violation.operations.iter().any(is_read)
+    if trial.setup.subject.finds_losses
+        && !violation.operations.is_empty()
+        && !violation.operations.iter().any(is_read)
     {
         let read = (0..all.len()).rev().map(OperationId).filter(is_read).take(READS).find(reveals);
         violation.operations.extend(read);

@@ -104,7 +104,7 @@ fn meaning_of_unread_keys(trial: &Trial, judged: &JudgedRun) -> Option<Finding> 
     let is_bounded =
         trial.plan.availability.as_ref().is_some_and(|it| it.rpo.is_some() || it.lost_writes.is_some());
     let has_judge =
-        || trial.setup.subject.judges().iter().any(|judge| *judge != VACUITY && trial.is_enabled(judge));
+        || trial.setup.subject.judges.iter().any(|judge| *judge != VACUITY && trial.is_enabled(judge));
     match () {
         () if judged.outline.reported_losses().is_some() => None,
         () if is_bounded => Some(Finding::Lacking),

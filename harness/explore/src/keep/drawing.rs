@@ -167,7 +167,7 @@ impl Ground {
 pub(super) fn checked(like: &Trial, plan: Plan) -> Result<Trial, Problem> {
     plan.problems().into_iter().next().map_or(Ok(()), Err)?;
     let trial = like.with_plan(Arc::new(plan))?;
-    check_plan(&*trial.setup.subject, &*trial.system, &trial.plan)?;
+    check_plan(&trial.setup.subject, &*trial.system, &trial.plan)?;
     crate::prepare::check_engine(&trial, true).map(|()| trial)
 }
 

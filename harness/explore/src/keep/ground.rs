@@ -12,7 +12,7 @@ use stormglass_subject::judge::{AVAILABILITY, WITHIN_BOUNDS};
 use super::evidence::FormName;
 use super::file::KeptFile;
 use super::form::Form;
-use crate::prepare::{PlanSource, Prepared, Trial};
+use crate::prepare::{Case, PlanSource, Trial};
 use crate::run::copies::first_planned;
 
 /// Plans of a form are up to this much slower, or half of it faster.
@@ -24,7 +24,7 @@ pub(super) struct Ground {
     /// Only the violated check counts in it.
     pub(super) exact: Trial,
     pub(super) check: String,
-    pub(super) scenario: Option<Prepared>,
+    pub(super) scenario: Option<Case>,
     /// Whether the scenario lists this very failure as known. Its entries then accept nothing.
     pub(super) is_known: bool,
 }
@@ -107,7 +107,7 @@ impl Ground {
     pub(super) fn start(&self) -> Time {
         let plan = self.plan();
         let changes = plan.changes.steps.iter().map(|it| it.at);
-        let fixed = changes.chain(self.exact.setup.subject.last_fixed_time(&self.exact.plan));
+        let fixed = changes.chain(self.exact.setup.subject.programs.last_fixed_time(&self.exact.plan));
         fixed.fold(
             plan.boot.as_ref().map_or(Time::ZERO, |boot| boot.until.min(first_planned(plan))),
             Time::max,

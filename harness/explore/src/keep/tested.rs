@@ -4,8 +4,8 @@ use std::sync::Arc;
 
 use super::evidence::{Evidence, FormName};
 use super::runner::Runner;
-use crate::case::Case;
-use crate::prepare::{PlanSource, Prepared, Trial};
+
+use crate::prepare::{Case, PlanSource, Trial};
 
 /// The result of the runs of a kept failure.
 pub enum Tested {
@@ -27,7 +27,7 @@ pub enum Tested {
 /// A failing run of a form.
 pub struct FailedRun {
     /// Its plan.
-    pub case: Box<dyn Case>,
+    pub case: Box<Case>,
     /// Which run it is: `run 3 of its narrow storm`.
     pub name: String,
 }
@@ -42,21 +42,7 @@ impl FailedRun {
         };
         let Trial { mut setup, system, plan, .. } = trial;
         setup.promises = Arc::default();
-        let source = PlanSource::Plan(plan);
-        FailedRun {
-            case: Box::new(Prepared {
-                setup,
-                system,
-                source,
-                with_waits: None,
-                recent: Arc::default(),
-                settled: Arc::default(),
-                rounds: Arc::default(),
-                surveyed: None,
-                warnings: Vec::new(),
-            }),
-            name,
-        }
+        FailedRun { case: Box::new(Case::new(setup, system, PlanSource::Plan(plan))), name }
     }
 }
 

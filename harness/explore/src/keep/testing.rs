@@ -13,11 +13,10 @@ use super::runner::Runner;
 use super::situation::{Fact, Facts};
 use super::tested::{FailedRun, Tested, needs_its_bug};
 use super::{searching, settings};
-use crate::case::Case;
 use crate::names::PANIC;
-use crate::prepare::{PlanSource, Prepared, Saved};
+use crate::prepare::Subject;
+use crate::prepare::{Case, PlanSource, Saved};
 use crate::run::panics::catch_panic;
-use crate::subject::{Regression, Subject};
 
 /// One more write or packet moves the place of a step that counts them. So forms also run with counts that differ by these.
 const RECOUNTS: std::ops::Range<i32> = -2..7;
@@ -27,7 +26,7 @@ const CLUSTER: &str = "cluster";
 /// A kept failure that is ready to run.
 pub struct Kept {
     /// Its exact plan, with the settings that it follows.
-    pub exact: Regression,
+    pub exact: Saved,
     /// Whether it follows the settings of its scenario.
     pub follows: bool,
     /// The settings that it has taken from its scenario, because they have changed there.
@@ -36,7 +35,7 @@ pub struct Kept {
     pub file: Option<KeptFile>,
     /// Whether its plan was made on an older model.
     pub is_older: bool,
-    /// `None` if the plan is not that of a system under test, or names no single check.
+    /// `None` if the plan names no single check.
     pub(super) ground: Option<Ground>,
 }
 
@@ -45,24 +44,17 @@ impl Kept {
     ///
     /// # Errors
     /// If the file is invalid, or does not fit the settings that it follows.
-    pub fn open(
-        subject: &dyn Subject,
-        source: &Source,
-        scenario: Option<&dyn Case>,
-    ) -> Result<Kept, Diagnostics> {
+    pub fn open(subject: &Subject, source: &Source, scenario: Option<&Case>) -> Result<Kept, Diagnostics> {
         let mut file = KeptFile::read(source)?;
-        let scenario = scenario
-            .and_then(Case::plans)
-            .map(|it| it.0)
-            .filter(|it| it.setup.subject.name() == subject.name());
+        let scenario = scenario.filter(|it| it.setup.subject.name == subject.name);
         let (exact, mut followed) = match scenario.zip(file.as_ref().and_then(|it| it.follows.as_ref())) {
             Some((scenario, checksums)) => catch_panic(|| following(source, scenario, checksums))
                 .unwrap_or_else(|panic| {
                     Err(source.diagnose(&panic.problem("before the first run")).into())
                 })?,
-            None => (subject.regression(source)?, Vec::new()),
+            None => (subject.saved(source)?, Vec::new()),
         };
-        let trial = exact.case.plans().and_then(|it| it.0.draw(&it.0.source, Seed(0)).ok());
+        let trial = exact.case.draw(&exact.case.source, Seed(0)).ok();
         let ground = trial.filter(|it| it.setup.repeats()).and_then(|exact| {
             let check = match exact.plan.checks.as_deref()? {
                 [] => PANIC.to_owned(),
@@ -93,30 +85,27 @@ impl Kept {
             .is_some_and(|it| it.freedom() == Freedom::None || it.has_written_faults() && followed.len() > 1);
         followed.retain(|it| it != settings::FAULTS || needs_faults);
         let follows = scenario.is_some() && file.as_ref().is_some_and(|it| it.follows.is_some());
-        let is_older = source.plan_head(&[subject.name()])?.is_older;
+        let is_older = source.plan_head(&[subject.name])?.is_older;
         Ok(Kept { exact, follows, followed, file, is_older, ground })
     }
 
     /// The same for a plan that was made from this case.
     ///
     /// # Errors
-    /// As [`Kept::open`], or if the case has no plans.
-    pub fn open_beside(case: &dyn Case, source: &Source) -> Result<Kept, Diagnostics> {
-        let own = case
-            .plans()
-            .ok_or_else(|| source.diagnose(&Problem::new("system", "this is no system under test")))?
-            .0;
-        let subject: Box<dyn Subject> = own.setup.subject.clone().into();
-        Kept::open(&*subject, source, matches!(own.source, PlanSource::Scenario(..)).then_some(case))
+    /// As [`Kept::open`].
+    pub fn open_beside(case: &Case, source: &Source) -> Result<Kept, Diagnostics> {
+        Kept::open(
+            &case.setup.subject,
+            source,
+            matches!(case.source, PlanSource::Scenario(..)).then_some(case),
+        )
     }
 
     /// Whether it is a failure of this check, with the present settings of this seed. Minimizing may have removed steps of operators, and
     /// settings of a system in Rust.
     #[must_use]
-    pub fn is_of(&self, case: &dyn Case, seed: Seed, check: &str) -> bool {
-        let Some((ground, drawn)) =
-            self.ground.as_ref().zip(case.plans().and_then(|it| it.0.draw(&it.0.source, seed).ok()))
-        else {
+    pub fn is_of(&self, case: &Case, seed: Seed, check: &str) -> bool {
+        let Some((ground, drawn)) = self.ground.as_ref().zip(case.draw(&case.source, seed).ok()) else {
             return false;
         };
         let (own, drawn) = (ground.plan(), &drawn.plan);
@@ -229,12 +218,12 @@ impl Kept {
 /// The exact plan with the present settings. Its own may name a package that is no longer installed, so they are never used.
 fn following(
     source: &Source,
-    scenario: &Prepared,
+    scenario: &Case,
     checksums: &toml::Table,
-) -> Result<(Regression, Vec<String>), Diagnostics> {
+) -> Result<(Saved, Vec<String>), Diagnostics> {
     let subject = &scenario.setup.subject;
-    let mut plan = source.plan_with(&[subject.name()], &|op, path| subject.read_operation(op, path))?;
-    let warnings = subject.migrations().apply_to_plan(&mut plan);
+    let mut plan = source.plan_with(&[subject.name], &|op, path| subject.read_operation(op, path))?;
+    let warnings = subject.migrations.apply_to_plan(&mut plan);
     let mut followed = match &scenario.source {
         PlanSource::Scenario(scenario) => settings::follow(&mut plan, scenario, checksums),
         PlanSource::Plan(..) => Vec::new(),
@@ -259,7 +248,7 @@ fn following(
         );
         source.diagnose_each(&if followed.is_empty() { problem } else { problem.help(help) })
     })?;
-    Ok((saved.into(), followed))
+    Ok((saved, followed))
 }
 
 /// Gives the operations of the forms their type, and checks a plan of each.
@@ -267,11 +256,10 @@ fn read_forms(file: &mut KeptFile, ground: &Ground) -> Result<(), Problem> {
     for (name, form) in [("points", &mut file.points), ("storm", &mut file.storm)] {
         let Some(form) = form.as_mut().filter(|it| it.seeds_with.is_none()) else { continue };
         for (index, it) in form.operations.iter_mut().enumerate() {
-            it.op = ground
-                .exact
-                .setup
-                .subject
-                .read_operation(&it.op, &format!("kept.{name}.operations[{index}].op"))?;
+            it.op = (ground.exact.setup.subject.read_operation)(
+                &it.op,
+                &format!("kept.{name}.operations[{index}].op"),
+            )?;
         }
         ground.unvaried(form).map_err(|problem| inside(name, problem))?;
     }

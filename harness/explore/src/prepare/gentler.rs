@@ -48,7 +48,7 @@ impl Trial {
             let atomic_write = plan.conditions_at(first.at).1.atomic_write.min(plan.disk.atomic_write);
             all.push(Assumption::PowerLoss);
             all.extend((atomic_write < sector()).then_some(Assumption::TornSectors));
-            all.extend(self.setup.subject.settings_on_ext4(&plan.params).map(|_| Assumption::Posix));
+            all.extend(self.setup.subject.programs.settings_on_ext4(&plan.params).map(|_| Assumption::Posix));
         }
         all
     }
@@ -112,7 +112,7 @@ impl Trial {
     /// The trial of such a plan; `None` if the system or the engine cannot run it.
     pub(crate) fn gentler(&self, plan: Arc<Plan>) -> Option<Trial> {
         let trial = Trial { modes: self.modes.clone(), ..self.with_plan(plan).ok()? };
-        check_plan(&*trial.setup.subject, &*trial.system, &trial.plan).ok()?;
+        check_plan(&trial.setup.subject, &*trial.system, &trial.plan).ok()?;
         support::check(&trial, true).ok().map(|()| trial)
     }
 
@@ -133,7 +133,7 @@ impl Trial {
             }
         }
         if removed.contains(&Assumption::Posix)
-            && let Some(params) = self.setup.subject.settings_on_ext4(&plan.params)
+            && let Some(params) = self.setup.subject.programs.settings_on_ext4(&plan.params)
         {
             plan.params = params;
         }

@@ -1,23 +1,21 @@
 //! Checks the modes of a scenario against its system, and tells which of them a seed has drawn.
 
-use std::sync::Arc;
-
 use stormglass_core::counts::Counts;
 use stormglass_core::facts::Facts;
 use stormglass_core::random::Seed;
-use stormglass_core::reach::Subject;
+use stormglass_core::reach::Reachable;
 use stormglass_plan::configure::Configuration;
 use stormglass_plan::problem::Problem;
 use stormglass_plan::scenario::Scenario;
-use stormglass_subject::AnySystem;
 
-use super::Prepared;
+use super::Case;
+use super::Subject;
 
 /// A mode that is invalid alone must be valid with the other modes of one of this many seeds.
 const SEEDS: u64 = 200;
 
 /// Checks the settings of each mode.
-pub(super) fn check(system: &dyn AnySystem, scenario: &Scenario, facts: Facts) -> Result<(), Problem> {
+pub(super) fn check(system: &Subject, scenario: &Scenario, facts: Facts) -> Result<(), Problem> {
     let configure =
         |scenario: Scenario| system.configure(Configuration { bug: None, ..scenario.configuration() });
     for (group, modes) in &scenario.modes {
@@ -38,11 +36,7 @@ pub(super) fn check(system: &dyn AnySystem, scenario: &Scenario, facts: Facts) -
 }
 
 /// Checks the faults and changes of each mode as those of a scenario, in a seed that draws it.
-pub(super) fn check_steps(
-    subject: &Arc<dyn AnySystem>,
-    scenario: &Scenario,
-    facts: Facts,
-) -> Result<(), Problem> {
+pub(super) fn check_steps(subject: &Subject, scenario: &Scenario, facts: Facts) -> Result<(), Problem> {
     for (group, modes) in &scenario.modes {
         for (name, mode) in modes.iter().filter(|(_, mode)| mode.has_steps()) {
             let (name, mut alone) = (format!("{group}.{name}"), scenario.clone());
@@ -56,7 +50,7 @@ pub(super) fn check_steps(
                 drawn.draw_modes(Seed(seed), facts).contains(&name).then_some(drawn)
             });
             let Some(drawn) = with_mode else { continue };
-            Prepared::of_scenario(subject, &drawn)
+            Case::of_scenario(subject, &drawn)
                 .map_err(|problem| scenario.in_mode(&format!("modes.{name}"), &problem).unwrap_or(problem))?;
         }
     }
@@ -91,7 +85,7 @@ impl DrawnModes {
     /// Each mode is a condition, so a sweep counts its seeds, and names those that none has drawn.
     pub(crate) fn add_to(&self, counts: &mut Counts) {
         let condition =
-            |name| (Subject::Condition, format!("the mode {name} is drawn"), self.drawn.contains(name));
+            |name| (Reachable::Condition, format!("the mode {name} is drawn"), self.drawn.contains(name));
         counts.reached.extend(self.all.iter().map(condition));
     }
 

@@ -20,11 +20,9 @@ impl Trial {
         let is_own = subject.checks().iter().any(|info| info.name == check)
             && ![RECOVERS.name, AVAILABILITY.name, WITHIN_BOUNDS.name, "vacuity"].contains(&check);
         match CheckFacts::of(self.system.facts()).assertions {
-            Assertions::AllButJudges => is_own && !subject.judges().contains(&check),
+            Assertions::AllButJudges => is_own && !subject.judges.contains(&check),
             Assertions::AllBut(built_in) => is_own && !built_in.contains(&check),
-            Assertions::Only(names) => {
-                names.contains(&check) || subject.further_assertions().contains(&check)
-            }
+            Assertions::Only(names) => names.contains(&check) || subject.further_assertions.contains(&check),
         }
     }
 }

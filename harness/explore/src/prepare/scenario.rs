@@ -9,25 +9,24 @@ use stormglass_plan::nemesis::{Profile, Shape};
 use stormglass_plan::problem::Problem;
 use stormglass_plan::scenario::Scenario;
 use stormglass_plan::script;
-use stormglass_subject::{AnySystem, CheckInfo};
+use stormglass_subject::CheckInfo;
 
+use super::Subject;
 use super::checks::{expand_exceptions, known_checks};
 use super::searching::Search;
 use super::written::Written;
-use super::{PlanSource, Prepared, Setup, known, modes, no_effect, promise, support};
+use super::{Case, PlanSource, Setup, known, modes, no_effect, promise, support};
 use crate::report::ALERTS;
 
-impl Prepared {
-    pub(crate) fn of_scenario(
-        subject: &Arc<dyn AnySystem>,
-        scenario: &Scenario,
-    ) -> Result<Prepared, Problem> {
-        let (migrations, mut scenario) = (subject.migrations(), scenario.clone());
+impl Case {
+    pub(crate) fn of_scenario(subject: &Subject, scenario: &Scenario) -> Result<Case, Problem> {
+        let (migrations, mut scenario) = (&subject.migrations, scenario.clone());
         let mut warnings = migrations.apply_to_scenario(&mut scenario);
+        (subject.fit_scenario)(&mut scenario)?;
         let system = subject.configure(scenario.configuration())?;
         let faults = || scenario.faults.iter().map(|fault| &fault.inject);
-        let roles = system.roles().unwrap_or_else(|| subject.roles().to_vec());
-        known_roles(subject.name(), &roles, faults(), |index| format!("fault[{index}].inject"))?;
+        let roles = system.roles();
+        known_roles(subject.name, &roles, faults(), |index| format!("fault[{index}].inject"))?;
 
         let mut checks = subject.checks();
         warnings.extend(no_effect::reserved_checks(&checks));
@@ -37,8 +36,8 @@ impl Prepared {
             checks.push(CheckInfo { name: ALERTS, about: "alerts fire in time, and only during faults" });
         }
         expand_exceptions(&checks, &mut scenario.checks)?;
-        known_checks(&checks, &migrations, scenario.checks.as_deref(), Some(&scenario.expect))?;
-        reject_unmeasured(&**subject, &scenario)?;
+        known_checks(&checks, migrations, scenario.checks.as_deref(), Some(&scenario.expect))?;
+        reject_unmeasured(subject, &scenario)?;
         if scenario.script.is_some()
             && scenario.checks.as_ref().is_some_and(|names| names.iter().all(|it| it != script::CHECK))
         {
@@ -48,24 +47,19 @@ impl Prepared {
             )
             .help("turn it on"));
         }
-        support::check_faults(
-            &**subject,
-            &*system,
-            "fault",
-            &mut scenario.faults.iter().map(|it| &it.inject),
-        )?;
+        support::check_faults(subject, &*system, "fault", &mut scenario.faults.iter().map(|it| &it.inject))?;
         support::check_triggers(
-            &**subject,
+            subject,
             &*system,
             "fault",
             &mut scenario.faults.iter().map(|it| it.after.as_ref()),
         )?;
         let named = scenario.nemesis.as_ref().and_then(|nemesis| nemesis.faults.as_deref());
-        support::check_kinds(&**subject, &*system, named.unwrap_or_default())?;
+        support::check_kinds(subject, &*system, named.unwrap_or_default())?;
         if scenario.bug.is_some() {
             subject.configure(Configuration { bug: None, ..scenario.configuration() })?;
         }
-        modes::check(&**subject, &scenario, system.facts())?;
+        modes::check(subject, &scenario, system.facts())?;
         modes::check_steps(subject, &scenario, system.facts())?;
         let chaos = scenario.phases.chaos;
         let unfollowed = |timer| {
@@ -91,7 +85,7 @@ impl Prepared {
             warnings.push("`nemesis.shares-boots` has no effect, because this system shares no boots".into());
         }
 
-        let engine = subject.engines().choose(scenario.engine.as_deref())?;
+        let engine = subject.engines.choose(scenario.engine.as_deref())?;
         let setup = Setup {
             subject: subject.clone(),
             search: Search::of(&scenario, system.facts(), engine.is_none())?,
@@ -117,17 +111,7 @@ impl Prepared {
         leave_out_unsupported(&mut scenario, &setup);
         let source = PlanSource::of(scenario.clone());
         let with_waits = measures_waits.then(Arc::default);
-        let prepared = Prepared {
-            setup,
-            system,
-            source,
-            with_waits,
-            recent: Arc::default(),
-            settled: Arc::default(),
-            rounds: Arc::default(),
-            surveyed: None,
-            warnings,
-        };
+        let prepared = Case { with_waits, warnings, ..Case::new(setup, system, source) };
 
         // Some errors of a scenario only appear when a plan is drawn, so draw one now.
         prepared.draw(&prepared.source, Seed(0))?;
@@ -143,13 +127,13 @@ impl Prepared {
 }
 
 /// Returns an error if the scenario bounds the loss of writes, and the system cannot measure it.
-fn reject_unmeasured(subject: &dyn AnySystem, scenario: &Scenario) -> Result<(), Problem> {
-    let Some(bounds) = scenario.availability.as_ref().filter(|_| !subject.finds_losses()) else {
+fn reject_unmeasured(subject: &Subject, scenario: &Scenario) -> Result<(), Problem> {
+    let Some(bounds) = scenario.availability.as_ref().filter(|_| !subject.finds_losses) else {
         return Ok(());
     };
     let asserted = bounds.rpo.map(|_| "rpo").or(bounds.lost_writes.map(|_| "lost-writes"));
     asserted.map_or(Ok(()), |name| {
-        let why = format!("{} cannot tell which acknowledged writes were lost", subject.name());
+        let why = format!("{} cannot tell which acknowledged writes were lost", subject.name);
         Err(Problem::new(format!("availability.{name}"), why).help("remove it"))
     })
 }
@@ -158,7 +142,7 @@ fn reject_unmeasured(subject: &dyn AnySystem, scenario: &Scenario) -> Result<(),
 /// rejected. Faults that the scenario names stay, and are rejected with an error.
 fn leave_out_unsupported(scenario: &mut Scenario, setup: &Setup) {
     if let (Some(engine), Some(nemesis)) = (&setup.engine, &mut scenario.nemesis)
-        && !setup.subject.engines().kernel
+        && !setup.subject.engines.kernel
         && nemesis.faults.is_none()
     {
         let lacking = nemesis.profile.kinds().filter(|&kind| engine.lacks(kind).is_some());

@@ -8,8 +8,9 @@ use stormglass_plan::points::needs_steps;
 use stormglass_plan::problem::Problem;
 
 use stormglass_plan::trigger::{NodeEvent, Trigger};
-use stormglass_subject::{AnySystem, ConfiguredSystem};
+use stormglass_subject::ConfiguredSystem;
 
+use super::Subject;
 use super::{Setup, Trial};
 
 /// Removes from a drawn plan the `buggify` points that its system does not list, the triggers of a system that the kernel cannot run, and the
@@ -30,7 +31,7 @@ pub(super) fn leave_out_absent(
         let listed = system.buggify_points();
         plan.buggify.retain(|point, _| listed.contains(&&point[..]));
     }
-    if !setup.subject.engines().kernel {
+    if !setup.subject.engines.kernel {
         plan.faults.iter_mut().filter(|fault| fault.timed().is_none()).for_each(|fault| fault.after = None);
     }
 }
@@ -55,7 +56,7 @@ pub(crate) fn check(Trial { setup, plan, .. }: &Trial, is_saved: bool) -> Result
     }
     for (index, fault @ PlannedFault { after, inject, .. }) in plan.faults.iter().enumerate() {
         // Other engines show the steps of state machines to the world, but not what applications send.
-        let is_unseen = |trigger: &Trigger| needs_steps(trigger) || !setup.subject.engines().kernel;
+        let is_unseen = |trigger: &Trigger| needs_steps(trigger) || !setup.subject.engines.kernel;
         if after.as_ref().is_some_and(is_unseen) {
             let what = format!("a fault cannot wait for this event on {}, only in the kernel", engine.name);
             return Err(
@@ -79,7 +80,7 @@ pub(crate) fn check(Trial { setup, plan, .. }: &Trial, is_saved: bool) -> Result
 
 /// Returns an error if the system, with the settings of this plan, cannot run it.
 pub(crate) fn check_plan(
-    subject: &dyn AnySystem,
+    subject: &Subject,
     system: &dyn ConfiguredSystem,
     plan: &Plan,
 ) -> Result<(), Problem> {
@@ -91,13 +92,13 @@ pub(crate) fn check_plan(
     check_faults(subject, system, "faults", &mut plan.faults.iter().map(|it| &it.inject))?;
     check_triggers(subject, system, "faults", &mut plan.faults.iter().map(|it| it.after.as_ref()))?;
     let faults = plan.faults.iter().map(|fault| &fault.inject);
-    let roles = system.roles().unwrap_or_else(|| subject.roles().to_vec());
-    known_roles(subject.name(), &roles, faults, |index| format!("faults[{index}].inject"))
+    let roles = system.roles();
+    known_roles(subject.name, &roles, faults, |index| format!("faults[{index}].inject"))
 }
 
 /// Returns an error for the first fault that has no meaning for the system. `list` is the key of the faults in their file.
 pub(super) fn check_faults(
-    subject: &dyn AnySystem,
+    subject: &Subject,
     system: &dyn ConfiguredSystem,
     list: &str,
     faults: &mut dyn Iterator<Item = &Fault>,
@@ -111,7 +112,7 @@ pub(super) fn check_faults(
 
 /// The same for their triggers. Only real programs tell of their logs, renames and conditions.
 pub(super) fn check_triggers(
-    subject: &dyn AnySystem,
+    subject: &Subject,
     system: &dyn ConfiguredSystem,
     list: &str,
     triggers: &mut dyn Iterator<Item = Option<&Trigger>>,
@@ -121,14 +122,14 @@ pub(super) fn check_triggers(
     let unknown =
         triggers.enumerate().find_map(|(index, it)| Some((index, it?.node_event().filter(is_unknown)?)));
     unknown.map_or(Ok(()), |(index, event)| {
-        let what = format!("{} runs no real program, so no fault can wait until {event}", subject.name());
+        let what = format!("{} runs no real program, so no fault can wait until {event}", subject.name);
         Err(Problem::new(format!("{list}[{index}].after"), what).help("choose another kind of event"))
     })
 }
 
 /// The same for the kinds that a nemesis names.
 pub(super) fn check_kinds(
-    subject: &dyn AnySystem,
+    subject: &Subject,
     system: &dyn ConfiguredSystem,
     kinds: &[Kind],
 ) -> Result<(), Problem> {
@@ -139,6 +140,6 @@ pub(super) fn check_kinds(
     })
 }
 
-fn unfit_for(subject: &dyn AnySystem, path: String, kind: Kind, why: &str) -> Problem {
-    Problem::new(path, format!("this `{kind}` cannot be injected into {}: {why}", subject.name()))
+fn unfit_for(subject: &Subject, path: String, kind: Kind, why: &str) -> Problem {
+    Problem::new(path, format!("this `{kind}` cannot be injected into {}: {why}", subject.name))
 }

@@ -13,9 +13,10 @@ use stormglass_plan::hazard::Hazard;
 use stormglass_plan::plan::Plan;
 use stormglass_plan::problem::Problem;
 use stormglass_plan::script;
-use stormglass_subject::{AnySystem, ConfiguredSystem, EngineInfo};
+use stormglass_subject::{ConfiguredSystem, EngineInfo};
 use stormglass_threads::Resident;
 
+use super::Subject;
 use super::known::Known;
 use super::modes::DrawnModes;
 use super::searching::Search;
@@ -50,7 +51,7 @@ pub(crate) struct Contrast {
 /// What all seeds of a case share.
 #[derive(Clone)]
 pub(crate) struct Setup {
-    pub(crate) subject: Arc<dyn AnySystem>,
+    pub(crate) subject: Subject,
     /// The engine, if it is not the kernel.
     pub(crate) engine: Option<EngineInfo>,
     /// The names of the enabled checks; all checks if `None`.
@@ -121,7 +122,7 @@ impl Trial {
     }
 
     pub(crate) fn host_names(&self) -> HostNames {
-        let vocabulary = self.setup.subject.vocabulary(&self.plan);
+        let vocabulary = self.setup.subject.programs.vocabulary(&self.plan);
         let nodes = vocabulary.names.into_iter().map(|(node, name)| (node.into(), name));
         let client = self.plan.cluster.clients().last().map(Into::into).zip(vocabulary.last_client);
         let script = script::host_of(&self.plan).map(|host| (host, script::CHECK.to_owned()));
@@ -131,14 +132,14 @@ impl Trial {
     /// The plan, formatted for reading. Its modes are listed before the cluster.
     pub(crate) fn page(&self) -> String {
         let mut plan = Plan::clone(&self.plan);
-        plan.params = self.setup.subject.shown_settings(&plan.params);
+        plan.params = self.setup.subject.programs.shown_settings(&plan.params);
         self.modes.add_to_page(plan.page().to_string())
     }
 
     /// The plan as a file that can be replayed.
     pub(crate) fn file(&self) -> Result<String, Problem> {
         let mut plan = Plan::clone(&self.plan);
-        self.setup.subject.record_inputs(&mut plan)?;
+        self.setup.subject.programs.record_inputs(&mut plan)?;
         stormglass_files::to_toml(&plan).map_err(|unsavable| Problem::new("", unsavable.to_string()))
     }
 }
@@ -151,11 +152,11 @@ impl Setup {
             Some(engine) => {
                 let what = format!("a run on {} cannot be {what}, only a run in the kernel can", engine.name);
                 let problem = Problem::new("engine", what);
-                Err(match self.subject.engines().kernel {
+                Err(match self.subject.engines.kernel {
                     true => problem.help("remove the engine"),
                     false => problem.help(format!(
                         "{} opens its own sockets, so the kernel cannot run it",
-                        self.subject.name()
+                        self.subject.name
                     )),
                 })
             }

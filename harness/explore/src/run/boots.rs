@@ -1,6 +1,6 @@
 //! The booted clusters that a thread keeps for the next seeds of their [group](stormglass_plan::boot), and the later copies of their runs.
 //!
-//! A sweep reaches runs only through the trait `Case` and its wrappers, and a copy cannot leave its thread. So the thread owns them.
+//! A copy cannot leave its thread, so the thread owns them.
 
 use std::cell::Cell;
 

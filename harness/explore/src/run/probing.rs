@@ -30,7 +30,7 @@ pub(crate) fn observe<T: Send + 'static>(
             }
         }));
     }
-    let run = catch_panic(|| trial.system.run_probed_on(engine, &trial.plan, Tracing::On, probe)).ok();
+    let run = catch_panic(|| trial.system.run_on(engine, &trial.plan, Tracing::On, probe)).ok();
     let notes = notes.lock().unwrap_or_else(PoisonError::into_inner).take();
     (notes.expect("only this line takes them"), run)
 }

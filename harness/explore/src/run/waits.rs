@@ -16,12 +16,12 @@ use stormglass_plan::scenario::{Phases, Scenario};
 use stormglass_subject::FinishedRun;
 
 use super::panics::catch_panic;
-use crate::prepare::{PlanSource, Prepared, Trial};
+use crate::prepare::{Case, PlanSource, Trial};
 
 /// How long the run continues after the warm-up. A wait counts when it begins.
 const WATCHED: Duration = Duration::from_secs(2);
 
-impl Prepared {
+impl Case {
     /// The plan of a seed, and the system with the settings of that plan.
     pub(crate) fn trial(&self, seed: Seed) -> Result<Trial, Problem> {
         if let Some(trial) = self.trial_of_experiment(seed) {
@@ -53,7 +53,7 @@ impl Prepared {
         self.setup.on_own_thread(work)
     }
 
-    /// As [`Prepared::trial`], but an error if the engine cannot run the plan.
+    /// As [`Case::trial`], but an error if the engine cannot run the plan.
     pub(crate) fn supported_trial(&self, seed: Seed) -> Result<Trial, Problem> {
         self.supported(self.trial(seed)?)
     }

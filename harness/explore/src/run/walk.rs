@@ -26,45 +26,8 @@ const STRIDE: u64 = 256;
 /// The same for a costly system, whose copies are whole clusters of processes.
 const COSTLY: (usize, u64) = (8, 1_024);
 
-/// A run that can be stepped through.
-pub trait Walk {
-    /// Processes the next event; returns `false` at the end of the run.
-    fn forward(&mut self) -> bool;
-
-    /// Undoes the last event; returns `false` at the beginning.
-    fn back(&mut self) -> bool;
-
-    /// Goes to the moment `at`, after all events that are due by then.
-    fn to(&mut self, at: Time);
-
-    /// The virtual time.
-    fn now(&self) -> Time;
-
-    /// How many events have been processed.
-    fn events(&self) -> u64;
-
-    /// The last event and its consequences.
-    fn last(&self) -> &[Record];
-
-    /// The nodes, then the clients.
-    fn members(&self) -> Vec<Address>;
-
-    /// The state of a node or client; `None` if it does not exist.
-    fn snapshot(&self, address: Address) -> Option<HostSnapshot>;
-
-    /// The message of the panic, if the last event has ended the run with one.
-    fn panic(&self) -> Option<&str> {
-        None
-    }
-
-    /// The disk of a node; `None` if there is no such node.
-    fn disk(&self, _node: NodeId) -> Option<&Disk> {
-        None
-    }
-}
-
 /// Steps through the run of one plan.
-pub(crate) struct Walker {
+pub struct Walk {
     simulation: Box<dyn Simulation>,
     plan: Arc<Plan>,
     events: u64,
@@ -81,14 +44,14 @@ pub(crate) struct Walker {
     panic: Option<String>,
 }
 
-impl Walker {
+impl Walk {
     /// Returns an error if the constructor of a node or client panics.
-    pub(crate) fn new(system: Arc<dyn ConfiguredSystem>, plan: Arc<Plan>) -> Result<Walker, Problem> {
+    pub(crate) fn new(system: Arc<dyn ConfiguredSystem>, plan: Arc<Plan>) -> Result<Walk, Problem> {
         let simulation = catch_panic(|| fresh_thread::start(&system, &plan, Tracing::On))
             .map_err(|panic| panic.problem("before the first event"))?;
         let (last, copies) = (Vec::new(), Vec::new());
         let (capacity, stride) = if system.facts().is_costly { COSTLY } else { (COPIES, STRIDE) };
-        let mut walker = Walker {
+        let mut walker = Walk {
             simulation,
             plan,
             system,
@@ -169,19 +132,22 @@ fn stormglass_before_event(events: u64) {
     std::hint::black_box(events);
 }
 
-impl Walk for Walker {
-    fn forward(&mut self) -> bool {
+impl Walk {
+    /// Processes the next event; returns `false` at the end of the run.
+    pub fn forward(&mut self) -> bool {
         self.step(Time::MAX)
     }
 
-    fn back(&mut self) -> bool {
+    /// Undoes the last event; returns `false` at the beginning.
+    pub fn back(&mut self) -> bool {
         let Some(target) = self.events.checked_sub(1) else { return false };
         self.rewind(|events, _| events <= target);
         while self.events < target && self.step(Time::MAX) {}
         true
     }
 
-    fn to(&mut self, at: Time) {
+    /// Goes to the moment `at`, after all events that are due by then.
+    pub fn to(&mut self, at: Time) {
         if at < self.simulation.now() {
             self.rewind(|_, copy| copy.now() <= at);
         }
@@ -191,32 +157,39 @@ impl Walk for Walker {
         }
     }
 
-    fn now(&self) -> Time {
+    /// The virtual time.
+    pub fn now(&self) -> Time {
         self.simulation.now()
     }
 
-    fn events(&self) -> u64 {
+    /// How many events have been processed.
+    pub fn events(&self) -> u64 {
         self.events
     }
 
-    fn last(&self) -> &[Record] {
+    /// The last event and its consequences.
+    pub fn last(&self) -> &[Record] {
         &self.last
     }
 
-    fn members(&self) -> Vec<Address> {
+    /// The nodes, then the clients.
+    pub fn members(&self) -> Vec<Address> {
         let cluster = &self.plan.cluster;
         (0..cluster.len()).map(|index| cluster.address_at(index)).collect()
     }
 
-    fn snapshot(&self, address: Address) -> Option<HostSnapshot> {
+    /// The state of a node or client; `None` if it does not exist.
+    pub fn snapshot(&self, address: Address) -> Option<HostSnapshot> {
         self.simulation.snapshot(address)
     }
 
-    fn panic(&self) -> Option<&str> {
+    /// The message of the panic, if the last event has ended the run with one.
+    pub fn panic(&self) -> Option<&str> {
         self.panic.as_deref()
     }
 
-    fn disk(&self, node: NodeId) -> Option<&Disk> {
+    /// The disk of a node; `None` if there is no such node.
+    pub fn disk(&self, node: NodeId) -> Option<&Disk> {
         self.simulation.disk(node)
     }
 }

@@ -12,14 +12,14 @@ use stormglass_plan::plan::Timeline;
 use crate::explain::audit::run_catching_panics;
 use crate::explain::settling::is_timeless;
 use crate::prepare::search::{Address, Outcome, Round};
-use crate::prepare::{PlanSource, Prepared, Trial, Watch};
+use crate::prepare::{Case, PlanSource, Trial, Watch};
 use crate::report::{Level, Remarks, SearchCounts};
 
 /// Of real programs, tries share a copy of the calm run if their points lie within this time.
 const SHARED: Duration = Duration::from_millis(250);
 
 impl Round {
-    pub(super) fn begin(case: &Prepared, base: u64) -> Option<Round> {
+    pub(super) fn begin(case: &Case, base: u64) -> Option<Round> {
         let PlanSource::Scenario(scenario) = case.measured_source() else { return None };
         let (mut round, chaos) = Round::without_tries(case, scenario, base).ok()?;
         let mut plan = round.plan().clone();
@@ -42,7 +42,7 @@ impl Round {
     }
 
     /// The try at a position, which it counts: first all with one fault, then those with two, and then the repeats.
-    pub(super) fn at(&self, case: &Prepared, position: u64, counts: &mut SearchCounts) -> Option<Address> {
+    pub(super) fn at(&self, case: &Case, position: u64, counts: &mut SearchCounts) -> Option<Address> {
         let (position, first_level) = (usize::try_from(position).ok()?, &self.first[..self.first_level]);
         if position == 0 {
             let in_blocks = self.classes.iter().filter(|class| class.block.is_some());
@@ -69,7 +69,7 @@ impl Round {
     }
 
     /// Runs a try, unless it has run. If it has passed, returns what the sweep must mention.
-    pub(super) fn passed(&self, case: &Prepared, address: Address) -> Option<Remarks> {
+    pub(super) fn passed(&self, case: &Case, address: Address) -> Option<Remarks> {
         match address.first.filter(|&first| first < self.first_level && address.second.is_none()) {
             Some(first) => self.outcome(case, first).passed.clone(),
             None => self.run(case, address).passed,
@@ -77,7 +77,7 @@ impl Round {
     }
 
     /// After an edit of the system, a seed can name a try that does not exist. It then means another one.
-    pub(super) fn trial(&self, case: &Prepared, address: Address) -> Option<Trial> {
+    pub(super) fn trial(&self, case: &Case, address: Address) -> Option<Trial> {
         let Some(first) = address.first.and_then(|first| first.checked_rem(self.first.len())) else {
             let mut trial = Trial { setup: case.setup.clone(), ..self.calm.clone() };
             trial.setup.tried = Some(address.seed());
@@ -103,12 +103,12 @@ impl Round {
         Some(trial)
     }
 
-    fn outcome(&self, case: &Prepared, first: usize) -> &Outcome {
+    fn outcome(&self, case: &Case, first: usize) -> &Outcome {
         self.outcomes[first]
             .get_or_init(|| self.run(case, Address { base: self.base, first: Some(first), second: None }))
     }
 
-    fn run(&self, case: &Prepared, address: Address) -> Outcome {
+    fn run(&self, case: &Case, address: Address) -> Outcome {
         let Some(trial) = self.trial(case, address) else { return Outcome::default() };
         let watch = trial.watch.clone().unwrap_or_default();
         let Ok((_, report)) = case.settled(trial, address.seed(), true) else { return Outcome::default() };
@@ -120,7 +120,7 @@ impl Round {
     }
 
     /// A new class counts once for each recipe that leads to it. Those to which the fewest tries lead come first.
-    fn second_level(&self, case: &Prepared) -> Vec<(Address, u64)> {
+    fn second_level(&self, case: &Case) -> Vec<(Address, u64)> {
         let parents = || (0..self.first_level).map(|first| (first, &self.outcome(case, first).classes));
         let mut causes = SortedMap::<u64, u64>::new();
         parents()

@@ -8,9 +8,9 @@ use stormglass_core::random::Seed;
 use stormglass_plan::boot::GROUP;
 use stormglass_plan::problem::Problem;
 
-use super::{SeedOf, Sweep, with_tries};
-use crate::case::Case;
+use super::{SeedOf, Sweep};
 use crate::explain::audit::{Sample, audited_in};
+use crate::prepare::Case;
 use crate::report::Report;
 
 /// Runs each test with each seed. `each` gets the index of a test with each of its reports, in order of seed, and the tests end in their order.
@@ -19,7 +19,7 @@ use crate::report::Report;
 /// As [`Sweep::run`].
 pub fn run_tests(
     sweep: &Sweep,
-    tests: &[&dyn Case],
+    tests: &[&Case],
     each: &mut dyn FnMut(usize, Report) -> ControlFlow<()>,
 ) -> Result<(), Problem> {
     let run = |(test, seed): (usize, Seed)| {
@@ -27,7 +27,7 @@ pub fn run_tests(
         let sample = if test == 0 { Sample::Passes } else { Sample::Nothing };
         // Each test shows its failures. Their timeline comes from the second run, which saves a boot.
         let mut report =
-            with_tries(tests[test], seed, &|seed| audited_in(&SeedOf(tests[test], seed), sample))?;
+            tests[test].with_tries(seed, &|seed| audited_in(&SeedOf(tests[test], seed), sample))?;
         tests[test].diagnose(&mut report);
         Ok(report)
     };
@@ -35,7 +35,7 @@ pub fn run_tests(
         [] => return Ok(()),
         [only] => {
             return sweep
-                .run_in_order(*only, only.is_costly(), &|seed| run((0, Seed(seed))), &mut |it| each(0, it));
+                .run_in_order(only, only.is_costly(), &|seed| run((0, Seed(seed))), &mut |it| each(0, it));
         }
         [first, ..] => *first,
     };
@@ -49,8 +49,8 @@ pub fn run_tests(
 }
 
 /// How many seeds in a row share a boot.
-fn group_of(case: &dyn Case) -> u64 {
-    let second = case.plans().and_then(|plans| plans.0.trial(Seed(1)).ok());
+fn group_of(case: &Case) -> u64 {
+    let second = case.trial(Seed(1)).ok();
     if second.is_some_and(|trial| trial.plan.first_seed() == Seed(0)) { GROUP } else { 1 }
 }
 

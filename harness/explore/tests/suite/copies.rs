@@ -93,7 +93,7 @@ impl<const COPIES: bool> System for Forgetful<COPIES> {
 fn minimized<const COPIES: bool>(shares: bool, jobs: usize) -> ((String, u64), u64) {
     let scenario = Scenario::named("forgetful").about("Values stay.").system("forgetful").nodes(1).clients(2);
     let scenario = scenario.param("shares", shares).workload(Kv::default()).chaos(Duration::from_secs(3));
-    let subject: Box<dyn Subject> = linearizable_kv::<Forgetful<COPIES>>().into();
+    let subject: Subject = linearizable_kv::<Forgetful<COPIES>>().into();
     let (stop, at_end) = (AtomicBool::new(false), AtomicU64::new(0));
     TICKS.store(0, Relaxed);
     // Blame follows the last step of the search, and has copies of its own.
@@ -103,7 +103,7 @@ fn minimized<const COPIES: bool>(shares: bool, jobs: usize) -> ((String, u64), u
     };
     let options = Options { effort: Effort::DEFAULT, jobs, stop: &stop, watch: &watch };
     let minimized =
-        subject.case(&scenario).unwrap().shrink(Seed(1), "linearizable", &options).unwrap().unwrap();
+        subject.case(&scenario).unwrap().shrink(Seed(1), "linearizable", &options, None).unwrap().unwrap();
     assert!(minimized.change.after.operations <= 8, "{}", minimized.change);
     ((minimized.file.replace("shares = true", "shares = false"), minimized.runs), at_end.into_inner())
 }

@@ -71,13 +71,13 @@ fn scenario(fault: Option<Fault>) -> Scenario {
     }
 }
 
-fn case(fault: Option<Fault>) -> Box<dyn Case> {
+fn case(fault: Option<Fault>) -> Case {
     let subject = linearizable_kv::<Single>().engine(Mirror::<true>).engine(Mirror::<false>);
     let registry = Registry::new().with(subject);
     registry.get("single").unwrap().case(&scenario(fault)).unwrap()
 }
 
-fn refused(case: Result<Box<dyn Case>, stormglass_plan::problem::Problem>) -> String {
+fn refused(case: Result<Case, stormglass_plan::problem::Problem>) -> String {
     case.err().expect("the engine is rejected").to_string()
 }
 
@@ -85,12 +85,12 @@ fn refused(case: Result<Box<dyn Case>, stormglass_plan::problem::Problem>) -> St
 #[test]
 fn a_case_runs_on_the_engine_of_that_name() {
     assert_eq!(case(None).engines(), ["kernel", "mirror", "unbuilt"]);
-    let kernel = audited(&*case(None), Seed(1)).unwrap();
+    let kernel = audited(&case(None), Seed(1)).unwrap();
     let mirrored = case(None).on("mirror").unwrap();
-    let mirror = audited(&*mirrored, Seed(1)).unwrap();
+    let mirror = audited(&mirrored, Seed(1)).unwrap();
     assert!(mirror.verdict.is_ok(), "{}", mirror.verdict);
     assert_eq!(mirror.digest.0, kernel.digest.0 ^ 1);
-    let back = audited(&*mirrored.on("kernel").unwrap(), Seed(1)).unwrap();
+    let back = audited(&mirrored.on("kernel").unwrap(), Seed(1)).unwrap();
     assert_eq!(back.digest, kernel.digest);
 }
 
@@ -135,25 +135,25 @@ fn errors_say_what_an_engine_cannot_do() {
 /// A run that was stopped after too much real time is not compared with the other run of its seed.
 #[test]
 fn a_run_that_was_stopped_does_not_prove_nondeterminism() {
-    let subject: Box<dyn Subject> = linearizable_kv::<Single>().engine(Hanging).into();
+    let subject: Subject = linearizable_kv::<Single>().engine(Hanging).into();
     let case = subject.case(&scenario(None).engine("hanging")).unwrap();
-    let report = audited(&*case, Seed(0)).unwrap();
+    let report = audited(&case, Seed(0)).unwrap();
     assert!(report.verdict.is_ok() && RUNS.load(Ordering::Relaxed) == 2, "{}", report.verdict);
     assert!(case.run(Seed(0), Tracing::Off).unwrap().verdict.is_ok());
-    let report = audited(&*case, Seed(0)).unwrap();
+    let report = audited(&case, Seed(0)).unwrap();
     assert_eq!(report.verdict.check(), "hang", "{}", report.verdict);
 }
 
 /// The engine of a scenario runs it and is saved in its plans. An unknown engine is rejected.
 #[test]
 fn a_scenario_and_its_plans_run_on_the_engine_that_they_name() {
-    let subject: Box<dyn Subject> = linearizable_kv::<Single>().engine(Mirror::<true>).into();
+    let subject: Subject = linearizable_kv::<Single>().engine(Mirror::<true>).into();
     let case = subject.case(&scenario(None).engine("mirror")).unwrap();
     assert_eq!(case.engine(), "mirror");
-    let digest = audited(&*case, Seed(1)).unwrap().digest;
+    let digest = audited(&case, Seed(1)).unwrap().digest;
     let saved = Source::new("saved.toml", case.file(Seed(1)).unwrap());
-    let saved = subject.saved_case(&saved).unwrap();
-    assert_eq!((saved.engine(), audited(&*saved, Seed(1)).unwrap().digest), ("mirror", digest));
+    let saved = subject.saved(&saved).unwrap().case;
+    assert_eq!((saved.engine(), audited(&saved, Seed(1)).unwrap().digest), ("mirror", digest));
     let nowhere = refused(subject.case(&scenario(None).engine("nowhere")));
     assert!(nowhere.contains("unknown engine `nowhere`"), "{nowhere}");
 }
@@ -161,8 +161,7 @@ fn a_scenario_and_its_plans_run_on_the_engine_that_they_name() {
 /// A system that the kernel cannot run uses its first engine by default. The error for the kernel gives the reason.
 #[test]
 fn a_system_without_the_kernel_runs_on_its_first_engine() {
-    let subject: Box<dyn Subject> =
-        linearizable_kv::<Single>().engine(Mirror::<true>).without_kernel().into();
+    let subject: Subject = linearizable_kv::<Single>().engine(Mirror::<true>).without_kernel().into();
     let case = subject.case(&scenario(None)).unwrap();
     assert_eq!((case.engine(), case.engines()), ("mirror", vec!["mirror"]));
     let kernel = refused(case.on("kernel"));
@@ -173,15 +172,15 @@ fn a_system_without_the_kernel_runs_on_its_first_engine() {
 /// event.
 #[test]
 fn a_failure_on_another_engine_is_minimized_there() {
-    let subject: Box<dyn Subject> = linearizable_kv::<Single>().engine(Mirror::<true>).into();
+    let subject: Subject = linearizable_kv::<Single>().engine(Mirror::<true>).into();
     let params = toml::Table::from_iter([("behavior".to_owned(), "panics".into())]);
     let panics = Expect::ViolatedBy(vec!["panic".to_owned()]);
     let scenario = Scenario { params, expect: panics, ..scenario(None).engine("mirror") };
     let case = subject.case(&scenario).unwrap();
     let stop = AtomicBool::new(false);
     let options = Options { effort: Effort::DEFAULT, jobs: 1, stop: &stop, watch: &|_| {} };
-    let minimized = case.shrink(Seed(1), "panic", &options).unwrap().unwrap();
+    let minimized = case.shrink(Seed(1), "panic", &options, None).unwrap().unwrap();
     assert!(minimized.change.after.operations <= 10 && minimized.moment.is_none());
-    let kept = subject.saved_case(&Source::new("kept.toml", minimized.file)).unwrap();
+    let kept = subject.saved(&Source::new("kept.toml", minimized.file)).unwrap().case;
     assert_eq!(kept.engine(), "mirror");
 }

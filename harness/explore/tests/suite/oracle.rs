@@ -142,7 +142,7 @@ fn run(plan: &Plan) -> Report {
     let registry =
         Registry::new().with(SystemUnderTest::<Toy>::unjudged().lost_writes_found_by(lost_kv_writes));
     let source = Source::new("plan", stormglass_files::to_toml(plan).unwrap());
-    let case = registry.get("toy").unwrap().saved_case(&source).unwrap().measuring();
+    let case = registry.get("toy").unwrap().saved(&source).unwrap().case.measuring();
     case.run(Seed(0), Tracing::Off).unwrap()
 }
 

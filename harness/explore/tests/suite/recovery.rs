@@ -129,8 +129,8 @@ fn scenario(gets_stuck: bool) -> Scenario {
 fn run(scenario: &Scenario) -> Report {
     let registry = Registry::new().with(SystemUnderTest::<Prompt>::unjudged());
     let subject = registry.get("prompt").expect("the system is registered above");
-    let case: Box<dyn Case> = subject.case(scenario).expect("the scenario is valid");
-    audited(&*case, Seed(1)).expect("the scenario can be drawn")
+    let case: Case = subject.case(scenario).expect("the scenario is valid");
+    audited(&case, Seed(1)).expect("the scenario can be drawn")
 }
 
 /// A system that does not recover in time violates a check. The verdict shows which node waits for what, and since

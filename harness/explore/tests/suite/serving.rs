@@ -140,7 +140,7 @@ fn crash(nodes: u32, seconds: u64) -> TimedFault {
 
 fn run(scenario: &Scenario, seed: u64) -> Report {
     let registry = Registry::new().with(SystemUnderTest::<Echo>::unjudged().serving_with_a_majority());
-    audited(&*registry.get("echo").unwrap().case(scenario).unwrap(), Seed(seed)).unwrap()
+    audited(&registry.get("echo").unwrap().case(scenario).unwrap(), Seed(seed)).unwrap()
 }
 
 fn serves(scenario: &Scenario, seed: u64) -> Verdict {

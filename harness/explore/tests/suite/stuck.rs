@@ -159,7 +159,7 @@ fn scenario() -> Scenario {
         .availability(bounds)
 }
 
-fn case(scenario: &Scenario) -> Box<dyn Case> {
+fn case(scenario: &Scenario) -> Case {
     let registry = Registry::new().with(SystemUnderTest::<Stubborn>::unjudged());
     let subject = registry.get("stubborn").expect("the system is registered above");
     subject.case(scenario).expect("the scenario is valid")
@@ -172,7 +172,7 @@ fn lines(report: &Report) -> Vec<String> {
 /// The timeline of an outage shows the messages that nodes repeated.
 #[test]
 fn the_timeline_of_an_outage_shows_repeated_messages() {
-    let report = audited(&*case(&scenario()), Seed(1)).expect("the scenario can be drawn");
+    let report = audited(&case(&scenario()), Seed(1)).expect("the scenario can be drawn");
     assert_eq!(report.verdict.check(), "availability", "{}", report.verdict);
     let lines = lines(&report);
     assert!(lines.contains(&"fault isolate n1 (leader)".to_owned()), "{lines:#?}");
@@ -184,7 +184,7 @@ fn the_timeline_of_an_outage_shows_repeated_messages() {
 /// A panic has a time, a node, and a timeline that ends with the message that caused it.
 #[test]
 fn a_panic_shows_what_led_to_it() {
-    let report = audited(&*case(&scenario().param("panics_at", 10_009)), Seed(1));
+    let report = audited(&case(&scenario().param("panics_at", 10_009)), Seed(1));
     let report = report.expect("the scenario can be drawn");
     let violation = report.verdict.violation().expect("it panics");
     assert_eq!((&violation.check[..], violation.subject.as_deref()), ("panic", Some("n1")));
@@ -199,7 +199,7 @@ fn a_panic_shows_what_led_to_it() {
 fn a_smaller_outage_still_has_a_connected_majority() {
     let stop = AtomicBool::new(false);
     let options = Options { effort: Effort::DEFAULT, jobs: 1, stop: &stop, watch: &|_| {} };
-    let minimized = case(&scenario()).shrink(Seed(1), "availability", &options);
+    let minimized = case(&scenario()).shrink(Seed(1), "availability", &options, None);
     let minimized = minimized.expect("the scenario can be drawn").expect("it fails");
     assert_eq!(minimized.change.after.nodes, 3, "{}", minimized.file);
     let evidence = &minimized.report.verdict.violation().expect("it still fails").evidence[0];
@@ -210,6 +210,6 @@ fn a_smaller_outage_still_has_a_connected_majority() {
 fn a_fault_of_clients_keeps_the_words_for_its_node() {
     let stale = Fault::StaleClient(StaleClient { clients: 1, node: Target::Leader });
     let fault = TimedFault::at(Duration::from_secs(2)).lasts(Duration::from_secs(1)).inject(stale);
-    let lines = lines(&audited(&*case(&scenario().fault(fault)), Seed(1)).unwrap());
+    let lines = lines(&audited(&case(&scenario().fault(fault)), Seed(1)).unwrap());
     assert!(lines.contains(&"fault stale-client: 1 client reaches only leader".to_owned()), "{lines:#?}");
 }

@@ -113,7 +113,7 @@ impl System for Single {
     }
 }
 
-pub(crate) fn case(behavior: &str) -> Box<dyn Case> {
+pub(crate) fn case(behavior: &str) -> Case {
     let scenario = Scenario::named("single")
         .about("A single store is linearizable.")
         .system("single")
@@ -138,7 +138,7 @@ fn reports_come_in_order_of_seed() {
     let mut seeds = Vec::new();
     let sweep = Sweep { seeds: 5..200, jobs: 4 };
     sweep
-        .run(&*case, |report| {
+        .run(&case, |report| {
             assert!(report.verdict.is_ok(), "{}", report.verdict);
             seeds.push(report.seed.0);
             ControlFlow::Continue(())
@@ -153,7 +153,7 @@ fn a_sweep_ends_at_the_largest_seed() {
     let mut seeds = Vec::new();
     let sweep = Sweep { seeds: u64::MAX - 3..u64::MAX, jobs: 2 };
     sweep
-        .run(&*case("correct"), |report| {
+        .run(&case("correct"), |report| {
             seeds.push(report.seed.0);
             ControlFlow::Continue(())
         })
@@ -168,7 +168,7 @@ fn a_sweep_stops_after_a_break() {
     let mut runs = 0;
     let sweep = Sweep { seeds: 0..1_000_000, jobs: 2 };
     sweep
-        .run(&*case, |_| {
+        .run(&case, |_| {
             runs += 1;
             if runs == 7 { ControlFlow::Break(()) } else { ControlFlow::Continue(()) }
         })
@@ -179,7 +179,7 @@ fn a_sweep_stops_after_a_break() {
 /// A system that uses a global is detected, and the first different event is shown.
 #[test]
 fn a_nondeterministic_run_is_a_violation() {
-    let report = audited(&*case("nondeterministic"), Seed(0)).unwrap();
+    let report = audited(&case("nondeterministic"), Seed(0)).unwrap();
     assert_eq!(check_of(&report), "determinism");
     let evidence = report.verdict.violation().unwrap().evidence.join("\n");
     assert!(evidence.contains("first difference:"), "{evidence}");
@@ -188,7 +188,7 @@ fn a_nondeterministic_run_is_a_violation() {
 /// A panic of the system's code is a violation with a message and a location. It does not end the sweep.
 #[test]
 fn a_panic_is_a_violation_of_its_seed() {
-    let report = audited(&*case("panics"), Seed(1)).unwrap();
+    let report = audited(&case("panics"), Seed(1)).unwrap();
     assert_eq!(check_of(&report), "panic");
     assert!(report.verdict.to_string().contains("ten requests are too many"), "{}", report.verdict);
     let [location] = &report.verdict.violation().unwrap().evidence[..] else { panic!("{}", report.verdict) };
@@ -202,7 +202,8 @@ fn a_panic_is_minimized() {
     // No smaller plan panics, and the search for one takes seconds.
     let watch = |progress: Progress| stop.store(progress.best.operations <= 10, Ordering::Relaxed);
     let options = Options { effort: Effort::DEFAULT, jobs: 1, stop: &stop, watch: &watch };
-    let minimized = case("panics").shrink(Seed(1), "panic", &options).unwrap().expect("it panics again");
+    let minimized =
+        case("panics").shrink(Seed(1), "panic", &options, None).unwrap().expect("it panics again");
     assert_eq!(minimized.change.after.operations, 10, "{}", minimized.change);
 }
 
@@ -219,20 +220,20 @@ fn panics_of_attempts_are_not_printed() {
 /// A system that never responds does not pass.
 #[test]
 fn a_run_in_which_nothing_succeeded_is_unknown() {
-    let report = audited(&*case("silent"), Seed(1)).unwrap();
+    let report = audited(&case("silent"), Seed(1)).unwrap();
     assert_eq!(check_of(&report), "vacuity");
 }
 
 #[test]
 fn assertions_at_two_places_are_two_failures_and_each_is_minimized_to_itself() {
     let (case, mut failures) = (case("asserts"), FailureGroups::default());
-    (0..20).for_each(|seed| failures.add(&audited(&*case, Seed(seed)).unwrap()));
+    (0..20).for_each(|seed| failures.add(&audited(&case, Seed(seed)).unwrap()));
     assert_eq!(failures.groups().len(), 2);
     let options =
         Options { effort: Effort::default(), jobs: 1, stop: &AtomicBool::new(false), watch: &|_| () };
     let is_s3 = |report: &Report| report.verdict.violation().unwrap().summary.contains("s3");
     for group in failures.groups() {
-        let minimized = case.shrink(group.first.seed, "panic", &options).unwrap().unwrap();
+        let minimized = case.shrink(group.first.seed, "panic", &options, None).unwrap().unwrap();
         assert_eq!(is_s3(&minimized.report), is_s3(&group.first));
         assert_eq!(minimized.signature, group.signature);
     }

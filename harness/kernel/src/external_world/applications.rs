@@ -8,6 +8,7 @@ use std::mem;
 
 use stormglass_core::clock::LocalClock;
 use stormglass_core::context::Context;
+use stormglass_core::operating_system::HasOperatingSystem;
 use stormglass_core::random::{CausalId, Purpose};
 use stormglass_core::system::System;
 use stormglass_core::time::{Duration, Time};
@@ -103,7 +104,7 @@ impl<S: System> ExternalWorld<S> {
 
     fn step_passively(&mut self, host: usize, now: Time, event: Option<S::Event>) -> Option<()> {
         let world = self.run.world();
-        if S::OPERATING_SYSTEM {
+        if S::HAS_OS {
             let emit = |cx: &mut Context<'_, S>| event.into_iter().for_each(|event| cx.emit(event));
             return match world.hosts().is_node(host as u32) {
                 true => self.step_node(host, now, |_, cx| emit(cx)),

@@ -1,8 +1,9 @@
 //! The state of hosts that have an [operating system](System::OPERATING_SYSTEM), which keeps running while their process is killed
 //! or paused.
 
+use stormglass_core::operating_system::HasOperatingSystem;
 use stormglass_core::random::CausalId;
-use stormglass_core::system::{Client as _, Node as _, System};
+use stormglass_core::system::System;
 use stormglass_core::time::Time;
 
 use super::{Hosts, Input};
@@ -38,7 +39,7 @@ impl<S: System> Hosts<S> {
 
     /// Whether only the process of the host is dead, and its operating system finishes the syncs that have begun.
     pub(crate) fn finishes_syncs(&self, host: u32) -> bool {
-        S::OPERATING_SYSTEM && self.is_killed(host)
+        S::HAS_OS && self.is_killed(host)
     }
 
     /// What the monotonic clock of a host shows.
@@ -47,7 +48,9 @@ impl<S: System> Hosts<S> {
     }
 
     pub(crate) fn take_disturbed_calls(&mut self, host: u32) -> u64 {
-        self.nodes[host as usize].as_mut().map_or(0, S::Node::take_disturbed_calls)
+        S::OPERATING_SYSTEM
+            .zip(self.nodes[host as usize].as_mut())
+            .map_or(0, |(os, node)| os.take_disturbed_calls(node))
     }
 
     /// Removes and returns the node of a killed host. Its timers stay.
@@ -82,12 +85,12 @@ impl<S: System> Hosts<S> {
 
     /// What the node or client adds to the digest of the run.
     pub(crate) fn digest(&self, host: u32) -> u64 {
-        let host = host as usize;
+        let (Some(os), host) = (S::OPERATING_SYSTEM, host as usize) else { return 0 };
         match self.client(host) {
-            Some(state) => state.client.digest(),
+            Some(state) => os.client_digest(&state.client),
             None => {
                 let node = self.nodes[host].as_ref().or(self.operating_systems[host].killed.as_ref());
-                node.map_or(0, S::Node::digest)
+                node.map_or(0, |node| os.node_digest(node))
             }
         }
     }

@@ -3,6 +3,7 @@
 
 use stormglass_core::context::Effect;
 use stormglass_core::disk::CrashLoss;
+use stormglass_core::operating_system::HasOperatingSystem;
 use stormglass_core::system::{Node as _, System};
 
 use super::{Hosts, Machines};
@@ -70,13 +71,13 @@ impl<S: System> Hosts<S> {
     pub(crate) fn crash_position(&mut self, host: u32, effects: &[Effect<S>]) -> Option<usize> {
         let crash = self.pending_crash(host).filter(|_| !self.is_down(host))?;
         // The network of a host would send again what the crash of a process has cut off.
-        let cuts_step = !S::OPERATING_SYSTEM || crash.unsynced.is_power_loss();
+        let cuts_step = !S::HAS_OS || crash.unsynced.is_power_loss();
         let counts_effects =
             matches!(crash.trigger, CrashTrigger::StepEffects(_) | CrashTrigger::RecoveryEffects(_));
         let counts = |index: &usize| match effects[*index] {
             Effect::Emit(_) => false,
             // The timers of an operating system are the model's own work, not that of the process.
-            Effect::SetTimer { .. } | Effect::CancelTimer { .. } => !S::OPERATING_SYSTEM,
+            Effect::SetTimer { .. } | Effect::CancelTimer { .. } => !S::HAS_OS,
             _ => true,
         };
         let counted: Vec<usize> = (0..effects.len()).filter(counts).collect();
@@ -90,7 +91,7 @@ impl<S: System> Hosts<S> {
 
     /// Advances the trigger of a pending crash by one step, of whose effects `counted` count. Returns the position of the crash.
     fn count_effects(&mut self, host: u32, effects: &[Effect<S>], counted: usize) -> Option<usize> {
-        let applications = self.common.0.applications || S::OPERATING_SYSTEM;
+        let applications = self.common.0.applications || S::HAS_OS;
         let crash = self.common.0.machines[host as usize].pending_crash.as_mut()?;
         let crashes_at_end = match &mut crash.trigger {
             CrashTrigger::StepEffects(count) if !applications => {

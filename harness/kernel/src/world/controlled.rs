@@ -7,6 +7,7 @@ use stormglass_core::disk::CrashLoss;
 use stormglass_core::id::NodeId;
 use stormglass_core::metric::Metric;
 use stormglass_core::milestone::Milestone;
+use stormglass_core::operating_system::HasOperatingSystem;
 use stormglass_core::random::CausalId;
 use stormglass_core::system::{HostEvent, Node as _, Role, System};
 use stormglass_core::time::{Duration, Time};
@@ -49,11 +50,11 @@ impl<S: System> Control for World<S> {
     }
 
     fn paths(&self) -> crate::disk_notes::PathsOf {
-        S::PATHS
+        |disk| S::OPERATING_SYSTEM.map_or_else(|| disk.paths(), |os| os.paths(disk))
     }
 
     fn has_operating_system(&self) -> bool {
-        S::OPERATING_SYSTEM
+        S::HAS_OS
     }
 
     fn schedule(&mut self, at: Time, id: CausalId, event: ControlEvent) {
@@ -119,15 +120,15 @@ impl<S: System> Control for World<S> {
     }
 
     fn set_process_paused(&mut self, host: u32, index: usize, id: CausalId, is_paused: bool) {
-        if S::OPERATING_SYSTEM && is_paused && self.hosts.pause_process(host, index) {
+        if S::HAS_OS && is_paused && self.hosts.pause_process(host, index) {
             World::notify(self, host, id, HostEvent::Paused);
-        } else if S::OPERATING_SYSTEM && !is_paused && self.hosts.resume_process(host, index) {
+        } else if S::HAS_OS && !is_paused && self.hosts.resume_process(host, index) {
             World::notify(self, host, id, HostEvent::Resumed);
         }
     }
 
     fn notify(&mut self, host: u32, cause: CausalId, event: HostEvent) {
-        if S::OPERATING_SYSTEM {
+        if S::HAS_OS {
             World::notify(self, host, cause, event);
         }
     }
@@ -149,7 +150,7 @@ impl<S: System> Control for World<S> {
     }
 
     fn end_interception(&mut self, fault: usize) {
-        if S::OPERATING_SYSTEM {
+        if S::HAS_OS {
             World::end_interception(self, fault);
         }
     }

@@ -10,6 +10,7 @@ use stormglass_core::disk::Disk;
 use stormglass_core::facts::Facts;
 use stormglass_core::id::{Address, NodeId};
 use stormglass_core::monitor::View;
+use stormglass_core::operating_system::HasOperatingSystem;
 use stormglass_core::random::CausalId;
 use stormglass_core::system::{HostEvent, System};
 use stormglass_core::time::Time;
@@ -124,7 +125,7 @@ impl<'w, S: System> Director<'w, S> {
     pub fn wake(&mut self) {
         let (host, id) = (self.host(), self.steps().new_id());
         let id = self.0.schedule.salted(id);
-        match S::OPERATING_SYSTEM {
+        match S::HAS_OS {
             true => self.0.schedule.push_control(self.now(), id, ControlEvent::Woken { host }),
             false => self.0.process_host_event(host, id, HostEvent::Woken),
         }
@@ -165,7 +166,7 @@ impl<'w, S: System> Director<'w, S> {
         if !self.0.hosts.is_down(host) {
             return Err(format!("{node} is running; kill it or power it off before you change its disk"));
         }
-        if S::OPERATING_SYSTEM {
+        if S::HAS_OS {
             self.0.hosts.cut_power(host);
         }
         self.0.faults.note_damage(host as usize);

@@ -2,6 +2,7 @@
 
 use stormglass_core::context::Effect;
 use stormglass_core::id::Address;
+use stormglass_core::operating_system::HasOperatingSystem;
 use stormglass_core::random::CausalId;
 use stormglass_core::system::System;
 use stormglass_plan::fault::Release;
@@ -31,7 +32,7 @@ pub(super) struct Numbering {
 
 impl Numbering {
     pub(super) const fn next<S: System>(&mut self, effect: &Effect<S>) -> u64 {
-        if matches!(effect, Effect::Emit(_)) && !S::OPERATING_SYSTEM {
+        if matches!(effect, Effect::Emit(_)) && !S::HAS_OS {
             self.events += 1;
             PASSIVE_EVENTS + self.events - 1
         } else {
@@ -46,7 +47,7 @@ impl<S: System> World<S> {
     /// that has only emitted events.
     #[inline(always)]
     pub(super) fn needs_execution(&self) -> bool {
-        !self.effects.is_empty() || (!S::OPERATING_SYSTEM && self.hosts.are_watched())
+        !self.effects.is_empty() || (!S::HAS_OS && self.hosts.are_watched())
     }
 
     pub(super) fn execute_effects(&mut self, host: u32, id: CausalId) {
@@ -84,7 +85,7 @@ impl<S: System> World<S> {
             Effect::Write { mark } => Some(*mark),
             _ => None,
         });
-        if S::OPERATING_SYSTEM && crash.is_some() {
+        if S::HAS_OS && crash.is_some() {
             // The step of a program ends with its first packet or change of the disk, so it has printed its lines before the crash.
             effects.extract_if(end.., |effect| !matches!(effect, Effect::Emit(_))).for_each(drop);
         } else {
@@ -116,7 +117,7 @@ impl<S: System> World<S> {
             self.hosts.disk_mut(host).undo_from(mark);
         }
         if crash.is_some() {
-            let number = if S::OPERATING_SYSTEM { end as u64 } else { numbering.effects };
+            let number = if S::HAS_OS { end as u64 } else { numbering.effects };
             self.crash_now(host, id.child(number));
         } else if self.hosts.pending_crash(host).is_some() {
             // The crash did not happen in this step, so the disk can forget how to undo it.
@@ -149,7 +150,7 @@ impl<S: System> World<S> {
                 if let Effect::Emit(event) = std::mem::replace(effect, executed()) {
                     self.emit(step, event);
                 }
-                return S::OPERATING_SYSTEM;
+                return S::HAS_OS;
             }
             rare => {
                 let effect = std::mem::replace(rare, executed());

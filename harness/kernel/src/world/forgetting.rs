@@ -14,7 +14,7 @@ use crate::network::Reset;
 impl<S: System> World<S> {
     /// Forgets each connection on these links that is idle at all its ends. Each one is an effect of the fault, even if it is never used again.
     pub(super) fn forget(&mut self, links: &Reset, fault: &Forget) {
-        let Some(flows) = S::FLOWS else { return };
+        let Some(os) = S::OPERATING_SYSTEM else { return };
         let is_idle = |end: Flow| {
             end.idle.is_some_and(|it| it >= fault.idle)
                 && end.probes_after.is_none_or(|it| it >= fault.timeout)
@@ -22,7 +22,7 @@ impl<S: System> World<S> {
         let mut found = SortedMap::new();
         for (host, node) in self.hosts.nodes().iter().enumerate() {
             let now = self.hosts.elapsed(host, self.now());
-            for (peer, end) in node.iter().flat_map(|node| (flows.node)(node, now)) {
+            for (peer, end) in node.iter().flat_map(|node| os.flows(node, now)) {
                 if peer.node().is_some() && links.affects(host, self.index_of(peer) as usize) {
                     found.insert(end.id, is_idle(end) && found.get(&end.id) != Some(&false));
                 }
@@ -41,7 +41,7 @@ impl<S: System> World<S> {
         to: u32,
         message: &S::Message,
     ) -> bool {
-        let flow = S::FLOWS.and_then(|flows| (flows.message)(message));
+        let flow = S::OPERATING_SYSTEM.and_then(|os| os.flow_of(message));
         let Some(fault) = flow.and_then(|flow| self.network.forgotten_by(flow)) else { return false };
         self.count_dropped(fault, 1);
         self.record_drop(step.address, to, id, step.id, DropReason::Forgotten);

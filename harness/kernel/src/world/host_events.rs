@@ -8,7 +8,6 @@
 
 use stormglass_core::commons::Commons;
 use stormglass_core::id::Address;
-use stormglass_core::network::ConnectionsOf;
 use stormglass_core::random::CausalId;
 use stormglass_core::system::{Client as _, HostEvent, Node as _, System};
 use stormglass_plan::kind::Kind;
@@ -49,11 +48,11 @@ impl<S: System> World<S> {
 
     /// Each connection that a reset breaks is an effect of it, also an idle one.
     pub(super) fn count_broken_connections(&mut self, reset: &Reset) {
-        let Some(ConnectionsOf(count)) = S::CONNECTIONS else { return };
+        let Some(os) = S::OPERATING_SYSTEM else { return };
         let seen_by = |host: usize, peer: usize| {
             let node = self.hosts.nodes().get(host).and_then(Option::as_ref);
             node.filter(|_| reset.affects(host, peer))
-                .map_or(0, |node| count(node, self.address(peer as u32)))
+                .map_or(0, |node| os.connections(node, self.address(peer as u32)))
         };
         let pairs = (0..self.plan.cluster.len()).flat_map(|one| (0..one).map(move |other| (one, other)));
         let broken: usize = pairs.map(|(one, other)| seen_by(one, other).max(seen_by(other, one))).sum();

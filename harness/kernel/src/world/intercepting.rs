@@ -22,8 +22,8 @@ const UNAVAILABLE: &[u8] =
 impl<S: System> World<S> {
     /// Follows a message on its connection. Returns whether a fault has taken it.
     pub(super) fn intercepts(&mut self, step: &Step, id: CausalId, to: u32, message: &S::Message) -> bool {
-        let Some(flows) = S::FLOWS.filter(|_| step.host != to) else { return false };
-        let Some((flow, segment)) = (flows.message)(message).zip((flows.segment)(message)) else {
+        let Some(os) = S::OPERATING_SYSTEM.filter(|_| step.host != to) else { return false };
+        let Some((flow, segment)) = os.flow_of(message).zip(os.segment(message)) else {
             return false;
         };
         let ends = (step.host as usize, to as usize);
@@ -84,10 +84,10 @@ impl<S: System> World<S> {
 
     /// Sends these segments of the connection of a message, in order. No other fault affects them.
     fn forge(&mut self, taken: &HeldMessage<S>, segments: [Option<Forged<'_>>; 3]) {
-        let (Some(flows), sender) = (S::FLOWS, self.index_of(taken.from)) else { return };
+        let (Some(os), sender) = (S::OPERATING_SYSTEM, self.index_of(taken.from)) else { return };
         let delay = self.network.delay(sender, taken.to, taken.id.child(FOLLOW_UP));
         for (number, forged) in (0..).zip(segments).filter_map(|(number, it)| Some((number, it?))) {
-            let Some(message) = (flows.forge)(&taken.message, forged) else { continue };
+            let Some(message) = os.forge(&taken.message, forged) else { continue };
             let (to, from) = match forged {
                 Forged::ResetToReceiver => (taken.to, taken.from),
                 _ => (sender, self.address(taken.to)),

@@ -3,6 +3,7 @@
 use stormglass_core::disk::{CrashLoss, Disk};
 use stormglass_core::history::Outcome;
 use stormglass_core::id::Address;
+use stormglass_core::operating_system::HasOperatingSystem;
 use stormglass_core::random::CausalId;
 use stormglass_core::system::{HostEvent, System};
 use stormglass_core::trace::{Kind, Note};
@@ -45,14 +46,14 @@ impl<S: System> World<S> {
         self.hosts.begin_downtime(host, index);
         if self.hosts.is_down(host) {
             if unsynced.is_power_loss() {
-                if S::OPERATING_SYSTEM {
+                if S::HAS_OS {
                     self.hosts.cut_power(host);
                 }
                 self.control().lose_unsynced(index, host, unsynced, id);
             }
             return;
         }
-        let waiting = if S::OPERATING_SYSTEM && !unsynced.is_power_loss() {
+        let waiting = if S::HAS_OS && !unsynced.is_power_loss() {
             Some(self.hosts.kill(host, index))
         } else {
             self.hosts.confinement().enter(host, self.now());
@@ -76,7 +77,7 @@ impl<S: System> World<S> {
             false => Note::ProcessCrash,
         };
         self.control().note_on(host, Kind::Crash, [id, id], note);
-        if S::OPERATING_SYSTEM
+        if S::HAS_OS
             && let Some(waiting) = waiting
         {
             self.notify_killed(host, id, waiting);
@@ -111,7 +112,7 @@ impl<S: System> World<S> {
         if stopped_by != BY_OPERATOR {
             self.faults.effect(stopped_by).down += down;
         }
-        let killed = if S::OPERATING_SYSTEM { self.hosts.take_killed(host) } else { None };
+        let killed = if S::HAS_OS { self.hosts.take_killed(host) } else { None };
         self.hosts.confinement().enter(host, self.now());
         self.hosts.replace_node(
             host,
@@ -121,7 +122,7 @@ impl<S: System> World<S> {
             // Another fault may have reset the disk while the node was down.
             self.hosts.disk_mut(host).keep_undo(true);
         }
-        if S::OPERATING_SYSTEM && self.hosts.process_paused_by(host).is_some() {
+        if S::HAS_OS && self.hosts.process_paused_by(host).is_some() {
             self.notify(host, id, HostEvent::Paused);
         }
         for (kind, cause) in [
@@ -129,7 +130,7 @@ impl<S: System> World<S> {
             (FaultKind::Preempt, id.child(FOLLOW_UP).child(0)),
             (FaultKind::BadLookups, id.child(FOLLOW_UP).child(1)),
         ] {
-            if S::OPERATING_SYSTEM && self.faults.latest(&self.plan, host, kind).is_some() {
+            if S::HAS_OS && self.faults.latest(&self.plan, host, kind).is_some() {
                 self.control().tell_host(host, cause, kind);
             }
         }
@@ -145,7 +146,7 @@ impl<S: System> World<S> {
             return;
         }
         self.hosts.stop(host, index);
-        if S::OPERATING_SYSTEM {
+        if S::HAS_OS {
             // The processes of the client must end now, and not when it is replaced.
             self.renew_client(host);
         }
@@ -203,7 +204,7 @@ impl<S: System> World<S> {
             |from, to: u32| cluster.index_of(from).is_some_and(|from| reset.affects(from, to as usize));
         let dropped = self.schedule.remove_messages(is_lost);
         self.count_dropped(reset.fault, dropped);
-        if S::OPERATING_SYSTEM {
+        if S::HAS_OS {
             self.count_broken_connections(&reset);
             self.notify_reset(&reset, id);
         }
@@ -215,7 +216,7 @@ impl<S: System> World<S> {
         for (timer, key) in self.hosts.change_clock(host, change) {
             self.schedule.push_rare(key, Event::Timer { host, timer });
         }
-        if S::OPERATING_SYSTEM {
+        if S::HAS_OS {
             self.notify(host, id, HostEvent::ClockChanged);
         }
     }

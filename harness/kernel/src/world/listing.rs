@@ -3,6 +3,7 @@
 use stormglass_core::context::Effect;
 use stormglass_core::disk::{Disk, SyncId};
 use stormglass_core::id::Address;
+use stormglass_core::operating_system::HasOperatingSystem;
 use stormglass_core::random::CausalId;
 use stormglass_core::system::{Node as _, System};
 use stormglass_core::time::Time;
@@ -70,7 +71,7 @@ impl<S: System> World<S> {
                     self.control().name_sync(host, sync);
                     continue;
                 }
-                _ if S::OPERATING_SYSTEM => continue,
+                _ if S::HAS_OS => continue,
                 Effect::Send { to, message } => (message, Some(*to)),
                 Effect::Emit(event) => (event, None),
                 _ => continue,

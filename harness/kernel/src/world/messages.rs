@@ -1,6 +1,7 @@
 //! Messages from the sender to the schedule, where they wait for their arrival.
 
 use stormglass_core::id::Address;
+use stormglass_core::operating_system::HasOperatingSystem;
 use stormglass_core::random::CausalId;
 use stormglass_core::system::System;
 use stormglass_core::time::Duration;
@@ -37,15 +38,15 @@ impl<S: System> World<S> {
 
     #[inline(never)]
     pub(super) fn send_on_any_link(&mut self, step: &Step, id: CausalId, to: u32, message: S::Message) {
-        if S::OPERATING_SYSTEM
+        if S::HAS_OS
             && (self.loses_forgotten(step, id, to, &message) || self.intercepts(step, id, to, &message))
         {
             return;
         }
         if self.network.has_filters() {
             self.network.traffic = match S::OPERATING_SYSTEM {
-                true => S::ports(&message).map_or(Traffic::Unknown, Traffic::Packet),
-                false => Traffic::of(&message),
+                Some(os) => os.ports(&message).map_or(Traffic::Unknown, Traffic::Packet),
+                None => Traffic::of(&message),
             };
         }
         if self.plan.wire {
@@ -130,8 +131,10 @@ impl<S: System> World<S> {
             Fate::Lost(loss) => {
                 self.ledger.stats_mut().dropped += 1;
                 self.record_drop(from, to, id, step.id, loss.reason());
-                if S::OPERATING_SYSTEM
-                    && let Some(message) = S::refusal(&message).filter(|_| loss == Loss::Refused)
+                if S::HAS_OS
+                    && let Some(message) = S::OPERATING_SYSTEM
+                        .and_then(|os| os.refusal(&message))
+                        .filter(|_| loss == Loss::Refused)
                 {
                     let answer = id.child(FOLLOW_UP);
                     self.record_cause(answer, id);

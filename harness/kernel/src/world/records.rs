@@ -4,6 +4,7 @@ use stormglass_core::context::Effect;
 use stormglass_core::id::Address;
 use stormglass_core::milestone::Milestone;
 use stormglass_core::monitor::View;
+use stormglass_core::operating_system::HasOperatingSystem;
 use stormglass_core::random::CausalId;
 use stormglass_core::system::System;
 use stormglass_core::trace::{Details, DropReason, Kind, Note, Record, Traced};
@@ -55,7 +56,7 @@ impl<S: System> World<S> {
     #[inline(always)]
     pub(super) fn record_value(&mut self, value: &Traced<'_, S>, record: impl Fn(&World<S>) -> Record) {
         if self.trace.is_some() {
-            self.record_traced(S::DETAILS.map(|details| details(value)), &record);
+            self.record_traced(S::OPERATING_SYSTEM.and_then(|os| os.details(value)), &record);
         }
     }
 
@@ -116,7 +117,7 @@ impl<S: System> World<S> {
     }
 
     pub(super) fn show_to_tap(&self, message: &S::Message) {
-        if S::OPERATING_SYSTEM
+        if S::HAS_OS
             && let Some(trace) = &self.trace
         {
             trace.show_to_tap(message);
@@ -125,9 +126,10 @@ impl<S: System> World<S> {
 
     /// Records the threads that wait for locks at the end of the run.
     pub(crate) fn record_stuck_threads(&mut self) {
-        let Some(stuck) = S::STUCK_THREADS.filter(|_| self.trace.is_some()) else { return };
+        let Some(os) = S::OPERATING_SYSTEM.filter(|_| self.trace.is_some()) else { return };
         for host in 0..self.hosts.nodes().len() {
-            let lines = self.hosts.nodes()[host].as_ref().map(stuck).unwrap_or_default();
+            let lines =
+                self.hosts.nodes()[host].as_ref().map(|node| os.stuck_threads(node)).unwrap_or_default();
             self.control().note_stuck(host as u32, lines);
         }
     }

@@ -8,6 +8,7 @@
 use stormglass_core::context::Context;
 use stormglass_core::disk::SyncId;
 use stormglass_core::id::Address;
+use stormglass_core::operating_system::HasOperatingSystem;
 use stormglass_core::random::CausalId;
 use stormglass_core::system::{Client as _, Node as _, System};
 use stormglass_core::trace::{DropReason, Traced};
@@ -39,7 +40,7 @@ impl<S: System> World<S> {
     /// An input arrives at a host.
     #[inline(never)]
     pub(super) fn accept(&mut self, host: u32, id: CausalId, input: Input<S>) {
-        let is_killed = S::OPERATING_SYSTEM && self.hosts.is_killed(host) && !matches!(input, Input::Start);
+        let is_killed = S::HAS_OS && self.hosts.is_killed(host) && !matches!(input, Input::Start);
         if is_killed || self.hosts.is_free(host, self.now()) {
             self.process_input(host, id, input);
         } else if self.hosts.is_down(host) {
@@ -72,7 +73,7 @@ impl<S: System> World<S> {
             Input::Synced(sync, result) => {
                 let cause = self.causes.take(id);
                 self.record(|world| world.host_record(host, Kind::Sync, id, cause, format!("{result:?}")));
-                if S::OPERATING_SYSTEM {
+                if S::HAS_OS {
                     self.count_paused_input(host);
                 }
                 self.step_node(host, id, |node, cx| node.on_synced(sync, result, cx));
@@ -90,7 +91,7 @@ impl<S: System> World<S> {
                 self.step_client(host, id, |client, cx| client.on_invoke(op, cx));
             }
             Input::Host(event) => {
-                if S::OPERATING_SYSTEM {
+                if S::HAS_OS {
                     self.process_host_event(host, id, event);
                 }
             }
@@ -100,7 +101,7 @@ impl<S: System> World<S> {
     #[inline(always)]
     fn process_message(&mut self, host: u32, from: Address, message: S::Message, id: CausalId) {
         if self.hosts.is_node(host) {
-            if S::OPERATING_SYSTEM {
+            if S::HAS_OS {
                 self.count_paused_input(host);
             }
             self.step_node(host, id, |node, cx| node.on_message(from, message, cx));
@@ -141,7 +142,7 @@ impl<S: System> World<S> {
                     world.host_record(host, Kind::Timer, id, cause, panics::format(format_args!("{timer:?}")))
                 });
                 if self.hosts.is_node(host) {
-                    if S::OPERATING_SYSTEM {
+                    if S::HAS_OS {
                         self.count_paused_input(host);
                     }
                     self.step_node(host, id, |node, cx| node.on_timer(timer, cx));
@@ -165,7 +166,7 @@ impl<S: System> World<S> {
         let now = self.schedule.now();
         self.ledger.add_event(host, id, now);
         self.hosts.step_node(host, now, id, &mut self.effects, step);
-        if S::OPERATING_SYSTEM {
+        if S::HAS_OS {
             self.count_disturbed_calls(host);
             self.ledger.add_digest(self.hosts.digest(host));
         }
@@ -174,7 +175,7 @@ impl<S: System> World<S> {
         } else if self.trace.is_some() {
             self.record_quiet_step(host, id);
         }
-        if S::OPERATING_SYSTEM {
+        if S::HAS_OS {
             self.serve_commons(host, id);
         } else {
             self.update_role(host);
@@ -191,7 +192,7 @@ impl<S: System> World<S> {
         let now = self.schedule.now();
         self.ledger.add_event(host, id, now);
         self.hosts.step_client(host, now, id, &mut self.effects, step);
-        if S::OPERATING_SYSTEM {
+        if S::HAS_OS {
             self.ledger.add_digest(self.hosts.digest(host));
         }
         if self.needs_execution() {
@@ -199,7 +200,7 @@ impl<S: System> World<S> {
         } else if self.trace.is_some() {
             self.record_fired_points(host, id);
         }
-        if S::OPERATING_SYSTEM {
+        if S::HAS_OS {
             self.serve_commons(host, id);
         }
     }
@@ -207,7 +208,7 @@ impl<S: System> World<S> {
     /// Processes the inputs in the inbox of a host until it is busy again, or until a node has taken a step: monitors must check its events
     /// before the next one. In a system with an operating system, only a step with an event ends the turn.
     pub(super) fn process_inbox(&mut self, host: u32, id: CausalId) {
-        let (takes_turns, events) = (!S::OPERATING_SYSTEM && self.hosts.is_node(host), self.events());
+        let (takes_turns, events) = (!S::HAS_OS && self.hosts.is_node(host), self.events());
         loop {
             let has_had_turn = takes_turns && self.events() > events;
             let now = self.now();
@@ -245,7 +246,7 @@ impl<S: System> World<S> {
         }
         let (disk, disk_faults) = self.hosts.disk_and_faults(host);
         let (_, settings) = self.plan.conditions_at(self.schedule.now());
-        let page = (settings.atomic_write as usize).max(if S::OPERATING_SYSTEM { LINUX_PAGE } else { 1 });
+        let page = (settings.atomic_write as usize).max(if S::HAS_OS { LINUX_PAGE } else { 1 });
         let Some(result) = disk_faults.end_sync(disk, sync, id, page, &mut self.faults) else {
             return;
         };

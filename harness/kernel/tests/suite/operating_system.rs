@@ -3,6 +3,7 @@
 use std::sync::{Arc, Mutex};
 
 use stormglass_core::disk::CrashLoss;
+use stormglass_core::operating_system::OperatingSystem;
 use stormglass_core::prelude::*;
 use stormglass_core::system::HostEvent;
 use stormglass_core::time::Skew;
@@ -67,10 +68,6 @@ impl Node<Echoing> for Host {
             cx.set_timer(1, PERIOD * 2);
         }
     }
-
-    fn digest(&self) -> u64 {
-        self.system.digest
-    }
 }
 
 impl Client<Echoing> for Host {
@@ -89,9 +86,17 @@ impl Client<Echoing> for Host {
     }
 }
 
+struct Digesting;
+
+impl OperatingSystem<Echoing> for Digesting {
+    fn node_digest(&self, node: &Host) -> u64 {
+        node.system.digest
+    }
+}
+
 impl System for Echoing {
     const NAME: &'static str = "echoing";
-    const OPERATING_SYSTEM: bool = true;
+    const OPERATING_SYSTEM: Option<&'static dyn OperatingSystem<Echoing>> = Some(&Digesting);
     type Node = Host;
     type Client = Host;
     type Message = ();

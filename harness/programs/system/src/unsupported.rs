@@ -4,18 +4,18 @@ use std::collections::BTreeMap;
 use std::env::consts::{ARCH, OS};
 use std::io;
 use std::path::Path;
+use std::sync::Arc;
 
-use stormglass_core::bug::Bug;
 use stormglass_core::disk::Disk;
 use stormglass_core::id::NodeId;
 use stormglass_core::random::Seed;
 use stormglass_core::time::{Duration, Time};
-use stormglass_explore::{Case, Regression, Subject};
+use stormglass_explore::{Case, Subject};
 use stormglass_files::programs::SYSTEM;
-use stormglass_files::{Diagnostics, Source};
+
 use stormglass_plan::problem::Problem;
-use stormglass_plan::scenario::Scenario;
-use stormglass_subject::CheckInfo;
+
+use stormglass_subject::AnySystem;
 
 use crate::ending::{Ending, Surroundings};
 use crate::requirement::{PLATFORM, Requirement};
@@ -24,8 +24,8 @@ const CURE: &str = "use a virtual machine with Linux for x86-64";
 
 /// The system `programs`, for a registry. On this platform, it rejects every scenario.
 #[must_use]
-pub fn subject() -> Box<dyn Subject> {
-    Box::new(Unsupported)
+pub fn subject() -> Subject {
+    AnySystem { workload: Some("kv"), ..AnySystem::new(SYSTEM, Arc::new(|_| Err(problem()))) }.into()
 }
 
 /// Tests whether this computer can run programs.
@@ -140,7 +140,7 @@ impl Execution {
 #[derive(Clone, Copy)]
 #[allow(missing_docs, reason = "it is hidden")]
 pub struct Inspection<'i> {
-    pub case: &'i dyn Case,
+    pub case: &'i Case,
     pub seed: Seed,
     pub at: Time,
 }
@@ -163,47 +163,11 @@ impl Inspection<'_> {
         Err(problem().message)
     }
 
-    pub fn write_packets(_: &dyn Case, _: Seed, _: &mut dyn io::Write) -> Result<usize, String> {
+    pub fn write_packets(_: &Case, _: Seed, _: &mut dyn io::Write) -> Result<usize, String> {
         Err(problem().message)
     }
 }
 
 fn problem() -> Problem {
     Problem::new("system", format!("programs need {PLATFORM}, but this is {OS} on {ARCH}")).help(CURE)
-}
-
-struct Unsupported;
-
-impl Subject for Unsupported {
-    fn name(&self) -> &'static str {
-        SYSTEM
-    }
-
-    fn bugs(&self) -> &'static [Bug] {
-        &[]
-    }
-
-    fn workload(&self) -> Option<&'static str> {
-        Some("kv")
-    }
-
-    fn settings(&self) -> toml::Table {
-        toml::Table::new()
-    }
-
-    fn checks(&self) -> Vec<CheckInfo> {
-        Vec::new()
-    }
-
-    fn case(&self, _: &Scenario) -> Result<Box<dyn Case>, Problem> {
-        Err(problem())
-    }
-
-    fn saved_case(&self, source: &Source) -> Result<Box<dyn Case>, Diagnostics> {
-        Err(source.diagnose(&problem()).into())
-    }
-
-    fn regression(&self, source: &Source) -> Result<Regression, Diagnostics> {
-        Err(source.diagnose(&problem()).into())
-    }
 }

@@ -3,7 +3,7 @@
 use serde::Deserialize;
 use serde_json::{Map, Value, json};
 use stormglass_core::evidence::{Evidence, Finding};
-use stormglass_core::reach::Subject;
+use stormglass_core::reach::Reachable;
 use stormglass_plan::effect::Effect;
 use stormglass_plan::kind::Kind;
 use stormglass_story::code::Visits;
@@ -65,11 +65,11 @@ impl Summary {
         } else if let Some(key) = cases(" excused") {
             totals.cases.entry(key).or_default().excused = total;
         } else if let Some(condition) = between("sometimes: ", " reached") {
-            totals.reached.insert((Subject::Condition, condition.to_owned()), total);
+            totals.reached.insert((Reachable::Condition, condition.to_owned()), total);
         } else if let Some(point) = between("buggify: ", " fired") {
-            totals.reached.insert((Subject::Point, point.to_owned()), total);
+            totals.reached.insert((Reachable::Point, point.to_owned()), total);
         } else if let Some(point) = between("buggify: ", " unlisted") {
-            totals.reached.insert((Subject::UnlistedPoint, point.to_owned()), total);
+            totals.reached.insert((Reachable::UnlistedPoint, point.to_owned()), total);
         } else if let Some((kind, counter)) =
             between("effect of faults: ", "").and_then(|it| it.split_once(' '))
         {

@@ -11,7 +11,7 @@ use stormglass_plan::scenario::Scenario;
 /// Describes the first difference between two traces of the first seed.
 pub(super) fn difference(registry: &Registry, scenario: &Scenario) -> Option<String> {
     let (case, seed) = (registry.get(&scenario.system)?.case(scenario).ok()?, Seed(scenario.first_seed));
-    let trace = || traced(&*case, seed, Tracing::On).ok()?.trace;
+    let trace = || traced(&case, seed, Tracing::On).ok()?.trace;
     let (one, two) = (trace()?, trace()?);
     let (one, two) = one.first_difference(&two)?;
     let [one, two] = [one, two].map(|record| record.map_or("no further event".to_owned(), Record::to_string));

@@ -21,7 +21,7 @@ pub(super) fn advice(
     // `params` has only further settings of the storm, which are invalid without one.
     let calm = Scenario { nemesis: None, faults: Vec::new(), params: Default::default(), ..scenario.clone() };
     let case = registry.get(&calm.system)?.case(&calm).ok()?;
-    let records = traced(&*case, seed, Tracing::On).ok()?.trace?.records;
+    let records = traced(&case, seed, Tracing::On).ok()?.trace?.records;
     let mut clients =
         records.iter().filter(|record| record.kind == Kind::Invoke).filter_map(|record| record.address);
     let mut seen = Vec::new();

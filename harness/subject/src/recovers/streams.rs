@@ -53,7 +53,7 @@ struct Stream {
 impl Streams {
     #[must_use]
     pub fn of(
-        subject: &dyn AnySystem,
+        subject: &AnySystem,
         system: &dyn ConfiguredSystem,
         plan: &Plan,
         run: &FinishedRun,
@@ -81,7 +81,7 @@ impl Streams {
                 match (served_at(operation), operation.completed) {
                     (Some(at), _) => {
                         stream.succeed(at >= calm);
-                        stream.refused += usize::from(at >= calm && subject.is_refused(&*run.history, id));
+                        stream.refused += usize::from(at >= calm && (subject.is_refused)(&*run.history, id));
                     }
                     (None, Some(_)) if sent >= calm => stream.fail(id, sent >= recovered),
                     (None, Some(failed)) => {
@@ -102,7 +102,10 @@ impl Streams {
             clients,
             pairs,
             check: if system.facts().has_operating_system { EVERY_KIND } else { RECOVERS.name },
-            is_owed: run.recovery.as_ref().is_none_or(|it| system.promises_recovery(nodes, it.stopped.len())),
+            is_owed: run
+                .recovery
+                .as_ref()
+                .is_none_or(|it| system.recovers_within(nodes, it.stopped.len()).is_some()),
             promised: promised.map(|by| {
                 outline.operations().iter().filter(|it| it.invoked.at >= by && it.completed.is_some()).count()
             }),

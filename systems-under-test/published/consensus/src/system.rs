@@ -25,7 +25,7 @@ pub(crate) type Cx<'a> = Context<'a, ConsensusLibrary>;
 
 /// The system `consensus-library`.
 #[must_use]
-pub fn system() -> Arc<dyn AnySystem> {
+pub fn system() -> AnySystem {
     stormglass::linearizable_kv::<ConsensusLibrary>().erased()
 }
 

@@ -18,7 +18,7 @@ pub(crate) type Cx<'a> = Context<'a, MembershipLibrary>;
 
 /// The system `membership-library`.
 #[must_use]
-pub fn system() -> Arc<dyn AnySystem> {
+pub fn system() -> AnySystem {
     SystemUnderTest::<MembershipLibrary>::unjudged().erased()
 }
 

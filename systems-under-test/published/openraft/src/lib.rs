@@ -35,7 +35,7 @@ use monitors::Event;
 
 /// The application with its checks. It is compiled only here.
 #[must_use]
-pub fn systems() -> Vec<Arc<dyn AnySystem>> {
+pub fn systems() -> Vec<AnySystem> {
     vec![linearizable_kv::<Hosted<OpenraftKv>>().engine(TurmoilHosts).without_kernel().erased()]
 }
 

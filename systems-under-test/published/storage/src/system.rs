@@ -15,7 +15,7 @@ use crate::{monitors, processes, redb, sequential_storage};
 
 /// The system `storage-engine`.
 #[must_use]
-pub fn system() -> Arc<dyn AnySystem> {
+pub fn system() -> AnySystem {
     SystemUnderTest::<StorageEngine>::unjudged().erased()
 }
 

@@ -134,14 +134,6 @@ impl<S: System> Node<OnVolume<S>> for VolumeNode<S> {
         self.step(cx, |node, cx| node.on_host_event(event, cx));
     }
 
-    fn take_disturbed_calls(&mut self) -> u64 {
-        self.inner.take_disturbed_calls()
-    }
-
-    fn digest(&self) -> u64 {
-        self.inner.digest()
-    }
-
     fn metrics(&self) -> Vec<Metric> {
         self.inner.metrics()
     }
@@ -229,10 +221,6 @@ impl<S: System> Client<OnVolume<S>> for VolumeClient<S::Client> {
 
     fn on_host_event(&mut self, event: HostEvent, cx: &mut Cx<'_, S>) {
         self.step(cx, |client, cx| client.on_host_event(event, cx));
-    }
-
-    fn digest(&self) -> u64 {
-        self.inner.digest()
     }
 
     fn on_invoke(&mut self, op: S::Op, cx: &mut Cx<'_, S>) {

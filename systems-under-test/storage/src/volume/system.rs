@@ -118,14 +118,6 @@ impl<S: System> System for OnVolume<S> {
         self.inner.configured_roles()
     }
 
-    fn ports(message: &S::Message) -> Option<[u16; 2]> {
-        S::ports(message)
-    }
-
-    fn refusal(message: &S::Message) -> Option<S::Message> {
-        S::refusal(message)
-    }
-
     fn has_payload(message: &S::Message) -> bool {
         S::has_payload(message)
     }

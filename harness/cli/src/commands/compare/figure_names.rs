@@ -61,7 +61,7 @@ pub(super) fn check_early(wanted: &[String], sweeps: &[PreparedSweep]) -> Result
             ControlFlow::Continue(())
         };
         progress::during(&format!("finding the figures of {}", loaded.scenario.name), || {
-            first.run(&**case, add)
+            first.run(&*case, add)
         })
         .map_err(|problem| loaded.error(&problem))?;
         known.add(&tally);

@@ -51,7 +51,7 @@ impl Report {
             let tally = if replayable {
                 let invalid = |problem| UsageError::new(format!("{}: {problem}", scenario.name));
                 let case = app.system(&scenario.system)?.case(&scenario).map_err(invalid)?;
-                sweep.summary.tally(|seed| diagnosed(&*case, seed)).map_err(invalid)?
+                sweep.summary.tally(|seed| diagnosed(&case, seed)).map_err(invalid)?
             } else {
                 recorded_tally(sweep.summary)
             };

@@ -190,7 +190,7 @@ impl fmt::Display for Cause {
 pub(super) struct Explainer<'e> {
     pub(super) app: &'e App,
     pub(super) loaded: &'e Loaded,
-    pub(super) case: &'e dyn Case,
+    pub(super) case: &'e Case,
     pub(super) folder: &'e Path,
     pub(super) effort: Effort,
     pub(super) jobs: usize,
@@ -206,7 +206,7 @@ impl Explainer<'_> {
             let saved = plan_file::open(&name)?.filter(|_| cause.has_plan);
             let saved =
                 saved.map(|source| SingleRun::saved(self.app.console(), &name, &source)).transpose()?;
-            let case = saved.as_ref().map_or(self.case, |saved| &*saved.case);
+            let case = saved.as_ref().map_or(self.case, |saved| &saved.case);
             self.restore(&mut cause.first)?;
             if has_changed {
                 let again = Find::of(&self.run(case, cause.first.seed)?);
@@ -255,7 +255,7 @@ impl Explainer<'_> {
     }
 
     /// The page of a failure from a new run. `is_saved` says that the case is that of its minimized plan.
-    fn replayed_page(&self, case: &dyn Case, find: &Find, is_saved: bool) -> Result<String, UsageError> {
+    fn replayed_page(&self, case: &Case, find: &Find, is_saved: bool) -> Result<String, UsageError> {
         let mut report = self.run(case, find.seed)?;
         report.diagnosis = find.diagnosis.clone().or(report.diagnosis);
         case.diagnose(&mut report);
@@ -319,12 +319,12 @@ impl Explainer<'_> {
     }
 
     /// Minimizes the first failure of a cause in the time that is left, and gives it a page.
-    fn minimize(&self, case: &dyn Case, cause: &mut Cause) -> Result<(), UsageError> {
+    fn minimize(&self, case: &Case, cause: &mut Cause) -> Result<(), UsageError> {
         let (seed, scenario, file) = (cause.first.seed, &self.loaded.scenario, self.file(&cause.first));
         let options = Options { effort: self.effort, jobs: self.jobs, stop: self.stop, watch: &|_| () };
         let has_time = !self.stop.load(Ordering::Relaxed);
         let shrink = |check| {
-            progress::during(&format!("minimizing seed {seed}"), || case.shrink(seed, check, &options))
+            progress::during(&format!("minimizing seed {seed}"), || case.shrink(seed, check, &options, None))
         };
         let check = cause.first.check.as_deref().filter(|_| case.repeats());
         let Some(minimized) = check.filter(|_| has_time).and_then(|check| shrink(check).ok().flatten())
@@ -355,7 +355,7 @@ impl Explainer<'_> {
         Ok(())
     }
 
-    fn run(&self, case: &dyn Case, seed: Seed) -> Result<Report, UsageError> {
+    fn run(&self, case: &Case, seed: Seed) -> Result<Report, UsageError> {
         audited(case, seed).map_err(|problem| self.loaded.error(&problem))
     }
 

@@ -131,7 +131,7 @@ impl Record {
     /// Runs that have passed say nothing about other code. That is this program, and the real files that they have read.
     pub(super) fn begin_again_if_changed(
         &mut self,
-        case: &dyn Case,
+        case: &Case,
         scenario: &Scenario,
         real_files: Option<&dyn RealFiles>,
     ) -> bool {

@@ -47,7 +47,7 @@ struct Results {
 impl Search {
     #[allow(clippy::disallowed_methods, reason = "the user gives it real time")]
     pub(super) fn begin(
-        case: Arc<dyn Case>,
+        case: Arc<Case>,
         real_files: Option<&'static dyn RealFiles>,
         (record, expect): (&Record, Expect),
         (time, jobs): (stormglass_core::time::Duration, usize),
@@ -66,7 +66,7 @@ impl Search {
         let (own, sweep) = (Arc::clone(&shared), Sweep { seeds: record.next_seed..u64::MAX, jobs });
         let sweep = thread::spawn(move || {
             let results = || own.results.lock().unwrap_or_else(PoisonError::into_inner);
-            let ended = sweep.run_diagnosing(&*case, &expect, &mut |report| {
+            let ended = sweep.run_diagnosing(&case, &expect, &mut |report| {
                 if matches!(report.verdict, Verdict::Unknown(_))
                     && let Some(change) = real_files.and_then(RealFiles::noticed_change)
                 {

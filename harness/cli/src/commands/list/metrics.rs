@@ -16,7 +16,7 @@ pub(super) fn table(app: &App, names: &[String]) -> Result<String, UsageError> {
     let mut found = vec![("every system", MetricInfo::common())];
     for subject in app.registry.subjects().filter(|_| names.is_empty()) {
         match of_system(subject) {
-            Ok(metrics) => found.push((subject.name(), metrics)),
+            Ok(metrics) => found.push((subject.name, metrics)),
             Err(error) => notice(&format!("warning: {error}")),
         }
     }
@@ -37,16 +37,16 @@ pub(super) fn table(app: &App, names: &[String]) -> Result<String, UsageError> {
 }
 
 /// With its default settings, and without faults.
-fn of_system(subject: &dyn Subject) -> Result<Vec<MetricInfo>, UsageError> {
-    let system = subject.name();
-    let Some(workload) = subject.workload().filter(|_| !subject.facts().has_operating_system) else {
+fn of_system(subject: &Subject) -> Result<Vec<MetricInfo>, UsageError> {
+    let system = subject.name;
+    let Some(workload) = subject.workload.filter(|_| !subject.facts.has_operating_system) else {
         return Ok(Vec::new());
     };
     let text = format!(
         "name = 'metrics'\nabout = 'Nodes expose metrics.'\nsystem = {system:?}\ncluster.nodes = 7\n[workload.{workload}]"
     );
     let scenario = Source::new("the default scenario", &text).scenario(&[system])?;
-    subject.case(&scenario).and_then(|case| of_case(&*case, Seed(0))).map_err(|problem| {
+    subject.case(&scenario).and_then(|case| of_case(&case, Seed(0))).map_err(|problem| {
         UsageError::new(format!(
             "`{system}` cannot be scraped with its defaults ({}); name one of its scenarios instead",
             problem.message
@@ -57,10 +57,10 @@ fn of_system(subject: &dyn Subject) -> Result<Vec<MetricInfo>, UsageError> {
 fn of_scenario(app: &App, name: &str) -> Result<Vec<MetricInfo>, UsageError> {
     let loaded = app.library.load(&app.scenario(name)?, &app.registry)?;
     let case = loaded.case_without_alerts(&app.registry)?;
-    of_case(&*case, Seed(loaded.scenario.first_seed)).map_err(|problem| loaded.error(&problem))
+    of_case(&case, Seed(loaded.scenario.first_seed)).map_err(|problem| loaded.error(&problem))
 }
 
-fn of_case(case: &dyn Case, seed: Seed) -> Result<Vec<MetricInfo>, Problem> {
+fn of_case(case: &Case, seed: Seed) -> Result<Vec<MetricInfo>, Problem> {
     let verdict = audited(case, seed)?.verdict;
     if verdict.check() == "panic" {
         return Err(Problem::new("system", verdict.to_string()));

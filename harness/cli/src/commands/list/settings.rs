@@ -19,17 +19,17 @@ use stormglass_report::columns;
 use crate::system_settings::described;
 
 /// A table for each system. The values of a choice have rows of their own.
-pub(super) fn tables(subjects: &[&dyn Subject]) -> String {
+pub(super) fn tables(subjects: &[&Subject]) -> String {
     subjects.iter().map(|&subject| table(subject)).collect::<Vec<_>>().join("\n\n")
 }
 
 /// A line for each setting.
-pub(super) fn json(subjects: &[&dyn Subject]) -> String {
+pub(super) fn json(subjects: &[&Subject]) -> String {
     let mut lines = Vec::new();
     for &subject in subjects {
         for setting in described(subject).iter().flat_map(Setting::flattened) {
             let mut line = json!(setting);
-            line["system"] = subject.name().into();
+            line["system"] = subject.name.into();
             line["range"] = range(subject, setting).into();
             lines.push(line.to_string());
         }
@@ -37,7 +37,7 @@ pub(super) fn json(subjects: &[&dyn Subject]) -> String {
     lines.join("\n")
 }
 
-fn table(subject: &dyn Subject) -> String {
+fn table(subject: &Subject) -> String {
     let mut rows = Vec::new();
     for setting in described(subject).iter().flat_map(Setting::flattened) {
         let Setting { name, unit, default, description, values, .. } = setting.clone();
@@ -60,15 +60,12 @@ fn table(subject: &dyn Subject) -> String {
         }
     }
     if rows.is_empty() {
-        return format!("{} has no settings", subject.name());
+        return format!("{} has no settings", subject.name);
     }
-    columns(
-        [&format!("setting of {}", subject.name()), "type", "default", "range in storms", "meaning"],
-        rows,
-    )
+    columns([&format!("setting of {}", subject.name), "type", "default", "range in storms", "meaning"], rows)
 }
 
-fn range(subject: &dyn Subject, setting: &Setting) -> Option<String> {
+fn range(subject: &Subject, setting: &Setting) -> Option<String> {
     let drawn = subject.drawn_settings().into_iter().find(|drawn| drawn.name == setting.name)?;
     Some(drawn.range.to_string())
 }

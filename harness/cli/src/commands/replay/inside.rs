@@ -115,7 +115,7 @@ mod programs {
             hosts: &[Address],
             out: &mut dyn Write,
         ) -> Result<ExitStatus, UsageError> {
-            let inspection = Inspection { case: &*run.case, seed: run.seed, at: Time::ZERO + at };
+            let inspection = Inspection { case: &run.case, seed: run.seed, at: Time::ZERO + at };
             let nodes: Vec<NodeId> = hosts.iter().filter_map(|host| host.node()).collect();
             match &self.look {
                 Look { exec: Some(script), .. } => {
@@ -128,7 +128,7 @@ mod programs {
                     let mut count = 0;
                     files::replace_binary(file, &mut |to| {
                         count =
-                            Inspection::write_packets(&*run.case, run.seed, to).map_err(UsageError::new)?;
+                            Inspection::write_packets(&run.case, run.seed, to).map_err(UsageError::new)?;
                         Ok(())
                     })?;
                     print(out, &format!("wrote {count} packets to {}", file.display()))?;

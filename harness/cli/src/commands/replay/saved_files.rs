@@ -27,7 +27,7 @@ pub(super) fn check_target(folder: &Path) -> Result<(), UsageError> {
 
 /// Saves the files of each of these nodes in a folder with its name; those of all nodes if there are none.
 pub(super) fn save(
-    walk: &dyn Walk,
+    walk: &Walk,
     hosts: &[Address],
     folder: &Path,
     out: &mut dyn Write,

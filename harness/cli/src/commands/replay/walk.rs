@@ -19,7 +19,7 @@ n3, c0: show a host  all: show all hosts    q: quit";
 /// # Errors
 /// If one of them does not exist, or `out` cannot be written to.
 pub(super) fn show_state_at(
-    walk: &mut dyn Walk,
+    walk: &mut Walk,
     time: Duration,
     hosts: &[Address],
     out: &mut dyn Write,
@@ -44,7 +44,7 @@ pub(super) fn show_state_at(
 /// # Errors
 /// If `commands` cannot be read, or `out` cannot be written to.
 pub(super) fn step(
-    walk: &mut dyn Walk,
+    walk: &mut Walk,
     commands: &mut dyn BufRead,
     out: &mut dyn Write,
 ) -> Result<ExitStatus, UsageError> {
@@ -65,7 +65,7 @@ pub(super) fn step(
     }
 }
 
-fn execute(walk: &mut dyn Walk, command: &str, out: &mut dyn Write) -> Result<(), UsageError> {
+fn execute(walk: &mut Walk, command: &str, out: &mut dyn Write) -> Result<(), UsageError> {
     match command {
         "" | "n" => match walk.forward() {
             true => last_event(walk, out),
@@ -95,7 +95,7 @@ fn execute(walk: &mut dyn Walk, command: &str, out: &mut dyn Write) -> Result<()
 }
 
 /// Prints the last event and its effects.
-fn last_event(walk: &dyn Walk, out: &mut dyn Write) -> Result<(), UsageError> {
+fn last_event(walk: &Walk, out: &mut dyn Write) -> Result<(), UsageError> {
     for record in walk.last() {
         print(out, &record.to_string())?;
     }
@@ -103,7 +103,7 @@ fn last_event(walk: &dyn Walk, out: &mut dyn Write) -> Result<(), UsageError> {
 }
 
 /// Prints one line for each host.
-fn all_hosts(walk: &dyn Walk, out: &mut dyn Write) -> Result<(), UsageError> {
+fn all_hosts(walk: &Walk, out: &mut dyn Write) -> Result<(), UsageError> {
     for snapshot in walk.members().into_iter().filter_map(|host| walk.snapshot(host)) {
         print(out, &snapshot_line(&snapshot))?;
     }
@@ -111,7 +111,7 @@ fn all_hosts(walk: &dyn Walk, out: &mut dyn Write) -> Result<(), UsageError> {
 }
 
 /// The full state of a host, or an error if it does not exist.
-fn host_page(walk: &dyn Walk, host: Address) -> Result<String, String> {
+fn host_page(walk: &Walk, host: Address) -> Result<String, String> {
     let Some(snapshot) = walk.snapshot(host) else {
         let hosts: Vec<String> = walk.members().iter().map(ToString::to_string).collect();
         return Err(format!("there is no host {host}; the hosts are {}", hosts.join(", ")));

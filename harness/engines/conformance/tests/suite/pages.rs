@@ -59,14 +59,14 @@ impl System for Die {
 }
 
 /// A seed that panics on each engine.
-fn failures() -> [(Box<dyn Case>, Seed); 2] {
+fn failures() -> [(Case, Seed); 2] {
     let phases = Phases { warm_up: TICK, chaos: TICK * 5, idle: TICK, settle: TICK, finish: TICK };
     let scenario =
         Scenario::named("roll").about("It is lucky.").system("die").nodes(1).clients(0).phases(phases);
     let registry = Registry::new().with(linearizable_kv::<Die>().engine(Turmoil));
     ["kernel", "turmoil"].map(|engine| {
         let case = registry.get("die").unwrap().case(&scenario).unwrap().on(engine).unwrap();
-        let panics = |&seed: &Seed| audited(&*case, seed).unwrap().verdict.check() == "panic";
+        let panics = |&seed: &Seed| audited(&case, seed).unwrap().verdict.check() == "panic";
         let seed = (0..50).map(Seed).find(panics).unwrap();
         (case, seed)
     })

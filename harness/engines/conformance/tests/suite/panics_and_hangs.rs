@@ -96,7 +96,7 @@ fn scenario() -> Scenario {
         .phases(Phases { warm_up: ms(50), chaos: ms(200), idle: ms(10), settle: ms(50), finish: ms(10) })
 }
 
-fn case(engine: &str) -> Box<dyn Case> {
+fn case(engine: &str) -> Case {
     let subject = linearizable_kv::<Troubled>().engine(Madsim).engine(Turmoil).engine(Tokio);
     let registry = Registry::new().with(subject);
     registry.get("troubled").unwrap().case(&scenario()).unwrap().on(engine).unwrap()
@@ -105,7 +105,7 @@ fn case(engine: &str) -> Box<dyn Case> {
 #[test]
 fn a_panic_is_a_violation_that_names_engine_seed_and_host() {
     for engine in ["kernel", "madsim", "turmoil", "tokio"] {
-        let verdict = audited(&*case(engine), Seed(7)).unwrap().verdict;
+        let verdict = audited(&case(engine), Seed(7)).unwrap().verdict;
         let violation = verdict.violation().expect("a panic is a violation");
         assert_eq!(violation.check, "panic");
         let text = &violation.summary;

@@ -115,7 +115,7 @@ fn states_on(
 
 /// When nodes were up and down. Applications also report each new role as an event: `is leader`.
 fn role_changes(trial: &Trial, records: &[Record]) -> Vec<RoleChange> {
-    let mut roles = trial.system.roles().unwrap_or_default();
+    let mut roles = trial.system.roles();
     roles.extend([Role::MEMBER, Role::LEADER, Role::FOLLOWER, Role::CANDIDATE, Role::STOPPED]);
     let changes = records.iter().filter_map(|record| {
         let address = record.address.filter(|address| address.node().is_some())?;

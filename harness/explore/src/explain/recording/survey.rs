@@ -73,7 +73,7 @@ impl Survey {
 
     /// Marks the writes that were acknowledged and then lost, when the simulation has ended.
     pub(super) fn note_losses(&mut self, trial: &Trial, report: &Report, simulation: &dyn Simulation) {
-        let (system, history) = (&trial.setup.subject, simulation.history());
+        let (system, history) = (&trial.system, simulation.history());
         let outline = history.outline();
         let conflicting = report.verdict.violation().map_or(&[][..], |violation| &violation.operations);
         let last = conflicting.iter().map(|&id| outline.operation(id).invoked.at).max();

@@ -63,7 +63,8 @@ impl Premise {
             return Premise { settings, ..Premise::default() };
         }
         let faults = plan.faults.iter().filter(|it| it.timed().is_some()).flat_map(|it| [it.at, it.until]);
-        let in_settings = (0..).map_while(|index| trial.setup.subject.without_change(&plan.params, index));
+        let in_settings =
+            (0..).map_while(|index| trial.setup.subject.programs.without_change(&plan.params, index));
         let changes = written_changes(plan).map(|it| it.at).chain(in_settings.map(|(_, it)| it.at));
         let times: Vec<Time> = faults.chain(changes).collect();
         let invoked = finding.invoked.iter().copied().collect();

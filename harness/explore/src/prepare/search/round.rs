@@ -20,7 +20,7 @@ use super::address::{Address, TRIES};
 use super::recipes::{self, Recipe};
 use super::tries::{Ground, Site};
 use crate::prepare::gentler::{is_disk_error, make_reliable};
-use crate::prepare::{PlanSource, Prepared, Trial};
+use crate::prepare::{Case, PlanSource, Trial};
 use crate::report::Remarks;
 
 /// When all else is done, each try is repeated at this many other points of its class.
@@ -76,7 +76,7 @@ impl Try {
 impl Round {
     /// A round before its calm run, and how long that run lists points.
     pub(crate) fn without_tries(
-        case: &Prepared,
+        case: &Case,
         scenario: &Scenario,
         base: u64,
     ) -> Result<(Round, Duration), Problem> {
@@ -151,7 +151,7 @@ impl Round {
 
 /// The scenario with the modes of a round, and the trial from which its calm plan is made. That has a longer chaos phase, so that operations
 /// can follow the last point.
-fn draw(case: &Prepared, scenario: &Scenario, base: u64) -> Result<(Scenario, Trial), Problem> {
+fn draw(case: &Case, scenario: &Scenario, base: u64) -> Result<(Scenario, Trial), Problem> {
     let (mut scenario, seed, facts) = (scenario.clone(), Seed(base), case.system.facts());
     if scenario.script.is_some() {
         scenario.draw_modes(seed, facts);
@@ -177,7 +177,7 @@ fn draw(case: &Prepared, scenario: &Scenario, base: u64) -> Result<(Scenario, Tr
         .for_each(|nemesis| (nemesis.faults, nemesis.except) = (Some(vec![Kind::Pause]), Vec::new()));
 
     let system = case.setup.subject.configure(calm.configuration())?;
-    Ok((scenario, Prepared { system, ..case.clone() }.draw(&PlanSource::of(calm), seed)?))
+    Ok((scenario, Case { system, ..case.clone() }.draw(&PlanSource::of(calm), seed)?))
 }
 
 fn ground(scenario: &Scenario, drawn: &Trial, written_timer: Duration) -> Ground {
@@ -217,7 +217,7 @@ fn ground(scenario: &Scenario, drawn: &Trial, written_timer: Duration) -> Ground
         kinds,
         may_lose_power: is_promised(Hazard::PowerLoss),
         may_tear_sectors,
-        has_leaders: drawn.system.roles().is_some_and(|roles| roles.contains(&Role::LEADER)),
+        has_leaders: drawn.system.roles().contains(&Role::LEADER),
         is_costly: facts.is_costly,
         long,
         patience,

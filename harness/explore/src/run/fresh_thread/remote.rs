@@ -115,7 +115,6 @@ impl Drop for RemoteSimulation {
     }
 }
 
-#[deny(clippy::missing_trait_methods)]
 impl Simulation for RemoteSimulation {
     fn step(&mut self, limit: Time) -> bool {
         self.change(move |it| it.step(limit))

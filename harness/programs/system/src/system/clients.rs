@@ -164,6 +164,14 @@ impl AnyClient {
             _ => unreachable!("the driver was created from these settings"),
         }
     }
+
+    pub(crate) fn digest(&self) -> u64 {
+        match &self.driver {
+            Some(Driver::Program(program)) => program.digest(),
+            Some(Driver::Closure(closure)) => closure.digest(),
+            _ => self.stage.as_ref().map_or(0, |stage| stage.process.digest()),
+        }
+    }
 }
 
 #[deny(clippy::missing_trait_methods)]
@@ -223,14 +231,6 @@ impl<S: HostSystem> Client<S> for AnyClient {
             _ if self.driver.is_none() && self.stage.is_none() && self.users.is_none() => {}
             HostEvent::Reset(peers) => self.pass(Stimulus::Reset(peers.into_iter().map(ip_of).collect()), cx),
             _ => self.pass(Stimulus::Wake, cx),
-        }
-    }
-
-    fn digest(&self) -> u64 {
-        match &self.driver {
-            Some(Driver::Program(program)) => program.digest(),
-            Some(Driver::Closure(closure)) => closure.digest(),
-            _ => self.stage.as_ref().map_or(0, |stage| stage.process.digest()),
         }
     }
 }

@@ -26,7 +26,7 @@ use crate::system::host::shell::ShellSession;
 #[derive(Clone, Copy)]
 #[allow(missing_docs, reason = "it is hidden")]
 pub struct Inspection<'i> {
-    pub case: &'i dyn Case,
+    pub case: &'i Case,
     pub seed: Seed,
     pub at: Time,
 }
@@ -90,7 +90,7 @@ impl Inspection<'_> {
     }
 
     /// Writes all packets of the whole run in the format pcapng, and returns their number.
-    pub fn write_packets(case: &dyn Case, seed: Seed, out: &mut dyn Write) -> Result<usize, String> {
+    pub fn write_packets(case: &Case, seed: Seed, out: &mut dyn Write) -> Result<usize, String> {
         pcap::write(Run::start(case, seed)?, out)
     }
 
@@ -118,7 +118,7 @@ struct Run {
 }
 
 impl Run {
-    fn start(case: &dyn Case, seed: Seed) -> Result<Run, String> {
+    fn start(case: &Case, seed: Seed) -> Result<Run, String> {
         let (plan, mut run) = case.start(seed).map_err(|problem| problem.message)?;
         let has_programs = run.as_any_mut().is_some_and(|run| run.is::<Rewinding>());
         has_programs

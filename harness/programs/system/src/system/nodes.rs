@@ -266,6 +266,14 @@ impl ProgramNode {
             }
         }
     }
+
+    pub(crate) fn take_disturbed_calls(&mut self) -> u64 {
+        self.host.take_disturbed_calls()
+    }
+
+    pub(crate) fn digest(&self) -> u64 {
+        self.host.digest()
+    }
 }
 
 impl<S: HostSystem> Node<S> for ProgramNode {
@@ -376,14 +384,6 @@ impl<S: HostSystem> Node<S> for ProgramNode {
 
     fn role(&self) -> Role {
         ProgramNode::role(self)
-    }
-
-    fn take_disturbed_calls(&mut self) -> u64 {
-        self.host.take_disturbed_calls()
-    }
-
-    fn digest(&self) -> u64 {
-        self.host.digest()
     }
 }
 

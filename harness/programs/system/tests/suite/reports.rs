@@ -49,7 +49,7 @@ fn the_page_has_the_whole_log_and_whole_chains_of_causes() {
 fn a_trace_of_calls_changes_nothing() {
     let case = case(&forgetful());
     let plain = case.run(Seed(1), Tracing::Off).unwrap();
-    let traced = case.logging(&"calls".parse().unwrap()).run(Seed(1), Tracing::On).unwrap();
+    let traced = case.clone().logging(&"calls".parse().unwrap()).run(Seed(1), Tracing::On).unwrap();
     assert_eq!((plain.digest, plain.stats), (traced.digest, traced.stats));
     assert!(log(&traced).iter().any(|line| line.contains("listen")));
     assert_ne!(plain.digest, case.run(Seed(2), Tracing::Off).unwrap().digest);
@@ -96,7 +96,7 @@ fn a_saved_plan_repeats_its_run_and_says_which_files_have_changed() {
         "program.db = {{ nodes = 1, command = [{program:?}, '99'], files.conf.from = {conf:?} }}"
     ));
     let plan = Source::new("plan.toml", case.file(Seed(3)).unwrap());
-    let open = || stormglass_programs::subject().saved_case(&plan).unwrap();
+    let open = || stormglass_programs::subject().saved(&plan).unwrap().case;
     assert_eq!(open().warnings(), [""; 0]);
     assert_eq!(
         open().run(Seed(0), Tracing::Off).unwrap().digest,

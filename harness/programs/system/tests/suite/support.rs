@@ -14,14 +14,14 @@ pub(crate) const FIXED: &str =
     "phases = { warm-up = '999ms', chaos = '2s', idle = '0s', settle = '2s', finish = '1s' }\n";
 
 /// Prepares the scenario with these lines, or returns its error as the user sees it.
-pub(crate) fn prepare(text: &str) -> Result<Box<dyn Case>, String> {
+pub(crate) fn prepare(text: &str) -> Result<Case, String> {
     let phases = if text.starts_with("phases") { "" } else { PHASES };
     let source = Source::new("test.toml", format!("{HEAD}{phases}{text}"));
     let scenario = source.scenario(&["programs"]).map_err(|errors| errors.to_string())?;
     stormglass_programs::subject().case(&scenario).map_err(|problem| source.diagnose(&problem).to_string())
 }
 
-pub(crate) fn case(text: &str) -> Box<dyn Case> {
+pub(crate) fn case(text: &str) -> Case {
     prepare(text).unwrap_or_else(|error| panic!("{error}"))
 }
 

@@ -119,8 +119,8 @@ fn a_saved_plan_keeps_its_workload_and_promises() {
         ("set", "forgets", "params.eventual = true", "converges"),
     ] {
         let text = case(&scenario(workload, mistake, more)).file(Seed(0)).unwrap();
-        let saved = |text: &str| stormglass_programs::subject().saved_case(&Source::new("plan.toml", text));
-        let report = saved(&text).unwrap().run(Seed(0), stormglass_plan::engine::Tracing::Off).unwrap();
+        let saved = |text: &str| stormglass_programs::subject().saved(&Source::new("plan.toml", text));
+        let report = saved(&text).unwrap().case.run(Seed(0), stormglass_plan::engine::Tracing::Off).unwrap();
         assert_eq!(violated(&report), [check]);
         let other = text.replace(&format!("workload = \"{workload}\""), "workload = \"counter\"");
         assert!(saved(&other).err().unwrap().to_string().contains("is no operation of the workload"));

@@ -44,7 +44,7 @@ fn sweep(app: &App, name: &str, seeds: Option<&Range<u64>>) -> Result<Tally, Box
     let seeds = seeds.cloned().unwrap_or(loaded.scenario.seed_range());
     let jobs = std::thread::available_parallelism().map_or(1, usize::from);
     let mut tally = Tally::default();
-    let swept = Sweep { seeds, jobs }.run(&*loaded.case(&app.registry)?, |report| {
+    let swept = Sweep { seeds, jobs }.run(&loaded.case(&app.registry)?, |report| {
         tally.add(report, &loaded.scenario.expect);
         if tally.settled() { ControlFlow::Break(()) } else { ControlFlow::Continue(()) }
     });

@@ -47,7 +47,6 @@ use stormglass_core::time::{Duration, Time};
 use stormglass_plan::boot;
 use stormglass_plan::kind::Kind;
 use stormglass_plan::plan::{Plan, PlannedFault};
-use stormglass_subject::AnySystem;
 
 pub(crate) use observed::Observed;
 
@@ -58,6 +57,7 @@ use super::runners::with_runners;
 use super::search::{OnBest, Search};
 use super::{Attempt, EndReason, Options, Smallest};
 use crate::explain::checkpoints::Checkpoints;
+use crate::prepare::Subject;
 use sketch::{Selection, Sketch, Style};
 use suspects::Suspects;
 use timing::{after_boot, into_gap_after_boot, with_time_to_recover};
@@ -86,7 +86,7 @@ pub(crate) type Observe<'o> =
 
 /// A failing plan, with its system and its run.
 pub(crate) struct Failure<'f> {
-    pub(crate) subject: &'f dyn AnySystem,
+    pub(crate) subject: &'f Subject,
     pub(crate) facts: Facts,
     pub(crate) plan: Plan,
     /// Whether it is a try of the search, which has hardly a fault to remove. It gets few runs, and no further boot.
@@ -183,7 +183,7 @@ impl ObservingTrial<'_> {
 struct CostlySearch<'s> {
     search: Search<'s>,
     trial: &'s ObservingTrial<'s>,
-    subject: &'s dyn AnySystem,
+    subject: &'s Subject,
     /// The candidates that have run.
     tried: Vec<Arc<Plan>>,
     /// When the system had started in the original run.
@@ -357,7 +357,7 @@ impl CostlySearch<'_> {
     }
 
     fn last_change(&self) -> Option<Time> {
-        self.subject.last_fixed_time(&self.search.best)
+        self.subject.programs.last_fixed_time(&self.search.best)
     }
 
     /// Runs a candidate. If it passes, corrects its trigger. Returns whether there is a new best plan.

@@ -76,7 +76,8 @@ impl CostlySearch<'_> {
             index += usize::from(self.search.keeps(step) || !self.first(vec![plan]));
         }
         index = 0;
-        while let Some((params, step)) = self.subject.without_change(&self.search.best.params, index) {
+        while let Some((params, step)) = self.subject.programs.without_change(&self.search.best.params, index)
+        {
             let plan = changed(&*self.search.best, |plan| plan.params = params);
             index += usize::from(self.search.keeps(&step) || !self.first_or_reseeded(plan));
         }

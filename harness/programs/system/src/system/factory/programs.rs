@@ -9,11 +9,13 @@ use stormglass_core::cluster::Cluster;
 use stormglass_core::disk::{Disk, Paths};
 use stormglass_core::id::{Address, ClientId, NodeId};
 use stormglass_core::monitor::Monitor;
-use stormglass_core::network::{ConnectionsOf, FlowsOf};
+use stormglass_core::network::{Flows, Forged, Segment};
+use stormglass_core::operating_system::OperatingSystem;
 use stormglass_core::system::{Checksum, Role, System};
-use stormglass_core::time::Duration;
-use stormglass_core::trace::{DetailsOf, Traced};
+use stormglass_core::time::{Duration, Time};
+use stormglass_core::trace::{Details, Traced};
 use stormglass_files::programs::SYSTEM;
+use stormglass_linux::net::Packet;
 use stormglass_plan::problem::Problem;
 
 use crate::system::checks::system::CheckedSystem;
@@ -83,32 +85,10 @@ impl TryFrom<toml::Table> for Programs {
 
 impl System for Programs {
     const NAME: &'static str = SYSTEM;
-    const OPERATING_SYSTEM: bool = true;
+    const OPERATING_SYSTEM: Option<&'static dyn OperatingSystem<Programs>> = Some(&Linux);
     const COSTLY: bool = true;
     const CHECK_FACTS: CheckFacts = workloads::FACTS;
-    const DETAILS: Option<DetailsOf<Programs>> = Some(|value| match value {
-        Traced::Message(message) => message.details(),
-        Traced::Timer(timer) => timer.details(),
-        Traced::Event(event) => event.details(),
-    });
-    const CONTINUING_CHECKS: &'static [&'static str] = monitors::CONTINUING;
-    const CONNECTIONS: Option<ConnectionsOf<ProgramNode>> =
-        Some(ConnectionsOf(ProgramNode::connections_with));
-    const FLOWS: Option<FlowsOf<Programs>> = Some(FlowsOf {
-        node: ProgramNode::flows,
-        message: |message| if let Message::Packet(packet) = message { packet.flow() } else { None },
-        segment: |message| if let Message::Packet(packet) = message { packet.segment() } else { None },
-        forge: |message, forged| {
-            if let Message::Packet(packet) = message {
-                packet.forged(forged).map(Message::Packet)
-            } else {
-                None
-            }
-        },
-    });
     const SCRIPT: Option<fn(&mut dyn std::any::Any)> = Some(AnyClient::direct::<Programs>);
-    const PATHS: fn(&Disk) -> Paths = stormglass_linux::paths_on;
-    const STUCK_THREADS: Option<fn(&ProgramNode) -> Vec<String>> = Some(ProgramNode::stuck_threads);
 
     type Node = ProgramNode;
     type Client = AnyClient;
@@ -146,14 +126,6 @@ impl System for Programs {
         self.settings.recovers_within.filter(|_| stopped <= self.settings.survives as usize)
     }
 
-    fn ports(message: &Message) -> Option<[u16; 2]> {
-        if let Message::Packet(packet) = message { Some(packet.ports()) } else { None }
-    }
-
-    fn refusal(message: &Message) -> Option<Message> {
-        if let Message::Packet(packet) = message { packet.refusal().map(Message::Packet) } else { None }
-    }
-
     fn has_payload(message: &Message) -> bool {
         matches!(message, Message::Packet(packet) if packet.has_data())
             || matches!(message, Message::Maelstrom(_))
@@ -185,4 +157,73 @@ impl System for Programs {
         roles.dedup();
         roles
     }
+}
+
+struct Linux;
+
+#[deny(clippy::missing_trait_methods)]
+impl OperatingSystem<Programs> for Linux {
+    fn node_digest(&self, node: &ProgramNode) -> u64 {
+        node.digest()
+    }
+
+    fn client_digest(&self, client: &AnyClient) -> u64 {
+        client.digest()
+    }
+
+    fn take_disturbed_calls(&self, node: &mut ProgramNode) -> u64 {
+        node.take_disturbed_calls()
+    }
+
+    fn paths(&self, disk: &Disk) -> Paths {
+        stormglass_linux::paths_on(disk)
+    }
+
+    fn stuck_threads(&self, node: &ProgramNode) -> Vec<String> {
+        node.stuck_threads()
+    }
+
+    fn continues_after_violation(&self, check: &str) -> bool {
+        monitors::CONTINUING.contains(&check)
+    }
+
+    fn details(&self, value: &Traced<'_, Programs>) -> Option<Details> {
+        Some(match value {
+            Traced::Message(message) => message.details(),
+            Traced::Timer(timer) => timer.details(),
+            Traced::Event(event) => event.details(),
+        })
+    }
+
+    fn connections(&self, node: &ProgramNode, peer: Address) -> usize {
+        node.connections_with(peer)
+    }
+
+    fn flows(&self, node: &ProgramNode, now: Time) -> Flows {
+        node.flows(now)
+    }
+
+    fn flow_of(&self, message: &Message) -> Option<u64> {
+        packet(message)?.flow()
+    }
+
+    fn segment<'m>(&self, message: &'m Message) -> Option<Segment<'m>> {
+        packet(message)?.segment()
+    }
+
+    fn forge(&self, message: &Message, forged: Forged<'_>) -> Option<Message> {
+        packet(message)?.forged(forged).map(Message::Packet)
+    }
+
+    fn ports(&self, message: &Message) -> Option<[u16; 2]> {
+        Some(packet(message)?.ports())
+    }
+
+    fn refusal(&self, message: &Message) -> Option<Message> {
+        packet(message)?.refusal().map(Message::Packet)
+    }
+}
+
+const fn packet(message: &Message) -> Option<&Packet> {
+    if let Message::Packet(packet) = message { Some(packet) } else { None }
 }

@@ -1,7 +1,5 @@
 //! A run of programs that starts again when it finds an [endless turn](EndlessTurns), and catches up before its caller notices.
 
-mod system;
-
 use std::any::Any;
 use std::sync::Arc;
 
@@ -17,18 +15,16 @@ use stormglass_core::verdict::Verdict;
 use stormglass_kernel::{Answer, HostSnapshot, Preempted};
 use stormglass_linux::EndlessTurns;
 use stormglass_plan::classes::Class;
-use stormglass_plan::engine::{Digest, InjectedFault, Stats, Tracing};
+use stormglass_plan::engine::{Digest, InjectedFault, Stats};
 use stormglass_plan::plan::Plan;
 use stormglass_plan::points::Reached;
 use stormglass_plan::problem::Problem;
-use stormglass_subject::{ClientHistory, ConfiguredSystem, FinishedRun, Simulation};
-
-pub(super) use system::RewindingSystem;
+use stormglass_subject::{ClientHistory, FinishedRun, Simulation, Start};
 
 #[derive(Clone)]
 pub(crate) struct Rewinding {
     run: Box<dyn Simulation>,
-    start: (Arc<dyn ConfiguredSystem>, Arc<Plan>, Tracing),
+    start: Start,
     /// What the caller has done so far.
     journal: Vec<Action>,
     turns: EndlessTurns,
@@ -74,15 +70,9 @@ impl Action {
 }
 
 impl Rewinding {
-    fn new(system: &Arc<dyn ConfiguredSystem>, plan: &Arc<Plan>, tracing: Tracing) -> Rewinding {
-        Rewinding {
-            run: system.start(plan, tracing),
-            start: (system.clone(), plan.clone(), tracing),
-            journal: Vec::new(),
-            turns: EndlessTurns::default(),
-            is_exposed: false,
-            has_failed: false,
-        }
+    pub(super) fn wrap(start: Start) -> Box<dyn Simulation> {
+        let (run, turns) = (start(), EndlessTurns::default());
+        Box::new(Rewinding { run, start, journal: Vec::new(), turns, is_exposed: false, has_failed: false })
     }
 
     /// The typed run. From now on, it does not start again by itself.
@@ -93,9 +83,8 @@ impl Rewinding {
 
     /// Goes back to the start if an exposed run has failed at an endless turn, which it then knows. Returns whether it has.
     pub(crate) fn start_again_if_failed(&mut self) -> bool {
-        let (system, plan, tracing) = &self.start;
         if self.has_failed {
-            (self.run, self.journal) = (system.start(plan, *tracing), Vec::new());
+            (self.run, self.journal) = ((self.start)(), Vec::new());
         }
         std::mem::take(&mut self.has_failed)
     }
@@ -105,8 +94,7 @@ impl Rewinding {
         let (mut result, mut has_found) = self.turns.attempt(|| work(&mut *self.run));
         self.has_failed |= has_found && self.is_exposed;
         while has_found && !self.is_exposed {
-            let (system, plan, tracing) = &self.start;
-            self.run = system.start(plan, *tracing);
+            self.run = (self.start)();
             (result, has_found) = self.turns.attempt(|| {
                 self.journal.iter().for_each(|action| action.repeat(&mut *self.run));
                 work(&mut *self.run)
@@ -124,7 +112,6 @@ impl Rewinding {
     }
 }
 
-#[deny(clippy::missing_trait_methods)]
 impl Simulation for Rewinding {
     fn step(&mut self, limit: Time) -> bool {
         self.act(Action::Steps(limit, 1), |run| run.step(limit))
