@@ -37,8 +37,6 @@
 //! `cross-region` and `deployment` promise an RTO instead of the check `serves`. `checkpoint`, `object-store` and the two- and three-phase commits need every node that a
 //! request concerns. In `raft-admin` and `multi-paxos-admin`, any node may have become the only voter. All other systems with nodes in Rust have `serves`.
 
-use std::sync::Arc;
-
 use stormglass::subject::{AddEngines, AnySystem};
 use stormglass::{AvailabilityModel, Library, Registry};
 

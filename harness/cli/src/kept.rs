@@ -91,6 +91,10 @@ pub(crate) fn judge_all(app: &App, files: &[PathBuf], out: &mut dyn Write) -> Re
     warn_about_misplaced(app);
     for file in files {
         match run(app, file) {
+            Ok(Passed { undecided: Some(page), .. }) => {
+                let verdict = Verdict::unknown("kept-plan", "its runs have not tested what it was kept for");
+                judged.wrong.push(side_failure(app, file, verdict, page));
+            }
             Ok(passed) => {
                 judged.partly_checked += usize::from(passed.has_warned);
                 let Some(text) = passed.text(file) else { continue };

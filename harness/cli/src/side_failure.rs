@@ -7,6 +7,8 @@ use stormglass_plan::scenario::{Expect, Scenario};
 use stormglass_report::sweeps::{ReportedFailure, ScenarioResult};
 use stormglass_report::{Outcome, Tally};
 
+use crate::exit::ExitStatus;
+
 /// What has failed.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Cause {
@@ -62,6 +64,10 @@ impl SideFailure {
     /// Adds the text that reports show, the file that they point to, and the command that shows the failure.
     pub(crate) fn shown(self, page: String, file: Option<String>, replay: String) -> SideFailure {
         SideFailure { page, file, replay, ..self }
+    }
+
+    pub(crate) fn exit_status(&self) -> ExitStatus {
+        if self.verdict.violation().is_some() { ExitStatus::Violated } else { ExitStatus::Undecided }
     }
 
     pub(crate) fn result(&self) -> ScenarioResult<'_> {

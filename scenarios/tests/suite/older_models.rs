@@ -93,7 +93,7 @@ fn a_plan_is_undecided_without_its_situation_or_its_scenario() {
         (r#"scenario = "mine""#, r#"scenario = "gone""#, "no seeds could run without its scenario"),
     ] {
         let folder = folder_with(&PASSING.replace(old, new));
-        for (line, code) in [("replay a.toml", 3), ("run --kept a.toml", 1)] {
+        for (line, code) in [("replay a.toml", 3), ("run --kept a.toml", 3)] {
             let output = run(&folder, line, code);
             assert!(
                 ["UNDECIDED", reason, "keep --renew a.toml"].iter().all(|it| output.contains(it)),
@@ -113,6 +113,7 @@ fn seeds_count_only_if_they_have_the_faults_of_the_plan_and_its_operations_succe
     let scenario = folder.path().join("scenarios/mine.toml");
     fs::write(&scenario, SCENARIO.replace("crash", "pause")).unwrap();
     assert!(run(&folder, "replay a.toml", 3).contains("in all of these seeds, no `crash` hit a target"));
+    assert!(run(&folder, "keep --renew a.toml", 2).contains("no `crash` hit a target"));
 
     let late = r#"}, { id = 2, at = "3s", client = "c0", op = { write = { key = 0, value = 1 } } }]"#;
     fs::write(
@@ -131,4 +132,25 @@ fn a_planted_bug_that_now_violates_another_check_is_kept_anew() {
     run(&folder, "keep --renew a.toml", 0);
     assert!(read(&folder, "a.toml").contains(r#"checks = ["sessions-live"]"#));
     assert!(run(&folder, "run --kept a.toml", 0).contains("1 of 1 as expected"));
+}
+
+#[test]
+fn a_plan_with_all_checks_gets_further_runs_too() {
+    let whole = PASSING.replace("checks = [\"linearizable\"]\n", "").replace(r#"at = "1s""#, r#"at = "2s""#);
+    let folder = folder_with(&whole);
+    for line in ["replay a.toml", "run --kept a.toml", "keep --renew a.toml"] {
+        let output = run(&folder, line, 0);
+        assert!(output.contains("nearby runs pass") && output.contains("seeds of its scenario"), "{output}");
+    }
+    assert!(read(&folder, "a.toml").starts_with("format = 4\n"));
+
+    let folder = folder_with(&whole.replace(r#"scenario = "mine""#, r#"scenario = "gone""#));
+    for (line, code) in [("replay a.toml", 3), ("run --kept a.toml", 3), ("keep --renew a.toml", 2)] {
+        assert!(run(&folder, line, code).contains("no seeds could run without its scenario"));
+    }
+
+    // One read cannot show this bug, but the seeds can.
+    let folder = folder_with(&whole.replace("seed = 0", "seed = 0\nbug = \"read-local-leader\""));
+    assert!(run(&folder, "replay a.toml", 1).contains("of its scenario fails"));
+    assert!(run(&folder, "run --kept a.toml", 1).contains("of its scenario fails"));
 }

@@ -154,17 +154,12 @@ impl Run {
         };
         let stopped = stoppable.requested();
         side_failures.extend(correct_version::failures(app, &results)?);
-        let mut unreached = if self.all_conditions { unreached(&results) } else { Vec::new() };
-        unreached.extend(stale.extract_if(.., |_| denies_stale));
-        let least = match (&side_failures[..], &unreached[..]) {
-            ([], []) => ExitStatus::Ok,
-            ([], _) => ExitStatus::Undecided,
-            _ => ExitStatus::Violated,
-        };
+        side_failures.extend(if self.all_conditions { unreached(&results) } else { Vec::new() });
+        side_failures.extend(stale.extract_if(.., |_| denies_stale));
+        let least = side_failures.iter().map(SideFailure::exit_status).fold(ExitStatus::Ok, ExitStatus::max);
         if self.kept && self.report.format == ReportFormat::Text {
             return Ok(least);
         }
-        side_failures.extend(unreached);
         let report = SweepReport { stopped: stopped.then_some(scenarios), stale_plans: &stale, ..report };
         report.print(&side_failures, &results[printed..], out)?;
         self.warn(&warnings, out)?;

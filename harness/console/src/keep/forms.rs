@@ -6,7 +6,9 @@ use std::path::{Path, PathBuf};
 use std::time::Duration;
 
 use stormglass_core::random::Seed;
-use stormglass_explore::keep::{FailedRun, Kept, KeptFile, Origin, Renewed, Tested, Tuning, Written};
+use stormglass_explore::keep::{
+    Evidence, FailedRun, Kept, KeptFile, Origin, Renewed, Tested, Tuning, Written,
+};
 use stormglass_explore::shrink::EndReason;
 use stormglass_explore::{Registry, audited};
 use stormglass_files::Source;
@@ -51,6 +53,8 @@ pub(super) struct Exact {
 /// What has become of a file.
 pub(super) enum Summary {
     Saved(Written),
+    /// A plan with several checks has got the present format, after these runs.
+    Migrated(String),
     Stopped,
     /// Nothing was saved, because this run fails although the exact plan passes.
     Fails(FailedRun),
@@ -97,6 +101,7 @@ impl Summary {
                 let warning = if *needs_scenario { NEEDS_SCENARIO } else { FRAGILE };
                 if *is_fragile { print(out, warning) } else { Ok(()) }.map(|()| ExitStatus::Ok)
             }
+            Summary::Migrated(counts) => print(out, &format!("{head}: {counts}")).map(|()| ExitStatus::Ok),
             Summary::Stopped => print(out, "stopped, and nothing was kept").map(|()| ExitStatus::Undecided),
             Summary::Fails(_) => {
                 Err(UsageError::new("nothing was kept, because the saved plan does not fail again"))
@@ -159,16 +164,27 @@ impl Keeper<'_> {
     fn renew_file(&self, minimizer: Minimizer<'_>, file: &Path) -> Result<Option<Summary>, UsageError> {
         let (source, in_file) = (Source::open(file)?, |problem| error(file, &problem));
         let ((kept, origin), comments) = (self.open(&source, None)?, plan_file::comments(&source.text));
-        let Some(expect) = kept.exact.expect.clone().filter(|_| kept.is_failure()) else {
+        let Some(expect) =
+            kept.exact.expect.clone().filter(|it| kept.is_failure() || kept.has_further_runs() && it.is_ok())
+        else {
             return Err(in_file(
                 Problem::new("", "this is no kept failure")
                     .help("`keep` without --renew makes one from a failing plan"),
             ));
         };
+        let present =
+            || in_present_format(&source.text).map_err(|it| in_file(Problem::new("", it.to_string())));
         let report = audited(&kept.exact.case, Seed(0)).map_err(in_file)?;
         let digest =
             report.verdict.violation().filter(|_| !kept.has_outdated_premise()).map(|_| report.digest);
         let summary = match if digest.is_some() { Tested::Exact } else { kept.test() } {
+            Tested::Exact if !kept.is_failure() => {
+                Summary::Fails(FailedRun { case: Box::new(kept.exact.case), name: String::new() })
+            }
+            Tested::Passed(Evidence { counts, .. }) if !kept.is_failure() => {
+                plan_file::save(file, &present()?)?;
+                Summary::Migrated(counts)
+            }
             Tested::Variant(run) => Summary::Fails(run),
             Tested::Passed(_) | Tested::Undecided { .. } if !expect.is_ok() => {
                 let lost = || in_file(Problem::new("", "no run of it shows the violation that it expects"));
@@ -179,7 +195,7 @@ impl Keeper<'_> {
             {
                 return Ok(None);
             }
-            Tested::Undecided { evidence, can_be_renewed: false } => {
+            Tested::Undecided { evidence, can_be_renewed } if !can_be_renewed || !kept.is_failure() => {
                 let problem =
                     Problem::new("", format!("its runs pass, but {}", evidence.stale.unwrap_or_default()));
                 return Err(in_file(problem.help(if kept.lacks_scenario() {
@@ -191,8 +207,7 @@ impl Keeper<'_> {
             Tested::Exact | Tested::Passed(_) | Tested::Undecided { .. } => {
                 // A file with only a plan keeps its text, with all that the user has written into it.
                 let text = match kept.file.is_none() && source.text.contains("\nscenario = ") {
-                    true => in_present_format(&source.text)
-                        .map_err(|it| in_file(Problem::new("", it.to_string())))?,
+                    true => present()?,
                     false => comments.clone() + &kept.exact.case.file(Seed(0)).map_err(in_file)?,
                 };
                 Exact { kept, origin, text, digest }.save_with_forms(minimizer, file)?

@@ -28,7 +28,7 @@ const HAS_A_COPY: &str =
 const BUG_NOT_FOUND: &str = "This plan no longer finds the planted bug for which it was kept. If you changed the code on purpose, \
                              remove this file and keep the failure of another seed.";
 
-/// A kept failure that has the result which it expects.
+/// A kept failure none of whose runs has another result than it expects.
 #[derive(Clone, Debug, Default)]
 pub struct Passed {
     /// What its runs have shown, if there is anything to say.
@@ -37,6 +37,8 @@ pub struct Passed {
     pub is_stale: bool,
     /// Whether other warnings were printed.
     pub has_warned: bool,
+    /// If it is of an older model, and its runs have not tested what it was kept for: the page that says so.
+    pub undecided: Option<String>,
 }
 
 impl Passed {
@@ -54,8 +56,9 @@ impl Passed {
     /// Prints the evidence, even if the test runner captures the output. Returns whether there was no warning.
     ///
     /// # Errors
-    /// If it is stale, and the environment makes that an error.
+    /// If it is undecided, or if it is stale and the environment makes that an error.
     pub fn in_test(&self, file: &Path) -> Result<bool, String> {
+        self.undecided.clone().map_or(Ok(()), Err)?;
         match self.text(file) {
             Some(text) if denies_stale()? && self.is_stale => return Err(text),
             Some(text) => announce(&text),
@@ -120,10 +123,13 @@ pub(crate) fn beyond_exact_run(
     let source = Source::open(file).map_err(|diagnostics| diagnostics.to_string())?;
     let Opened { kept, missing, .. } =
         open(console.registry, &source, None, find).map_err(|error| error.to_string())?;
-    if !kept.is_failure() {
+    if !kept.has_further_runs() {
         return Ok((
-            format!("{OLDER} It names no single check, so no other runs were tried."),
-            ExitStatus::Ok,
+            format!(
+                "UNDECIDED {}: {OLDER} Its engine is not deterministic, so no other runs were tried.",
+                file.display()
+            ),
+            ExitStatus::Undecided,
         ));
     }
     warn_about(&source.file, missing.as_slice());
@@ -185,7 +191,7 @@ impl<'j> Judge<'j> {
             warn_about(&self.file.display().to_string(), &warnings);
             passed.has_warned = !warnings.is_empty();
         }
-        if !self.kept.is_failure() {
+        if !self.kept.has_further_runs() {
             return Ok(passed);
         }
         let list = |start: &str, items: &[String]| {
@@ -210,7 +216,9 @@ impl<'j> Judge<'j> {
                 );
                 Err(self.page_of_other(&case, &reason)?)
             }
-            Tested::Undecided { evidence, .. } => Err(self.undecided(&evidence)),
+            Tested::Undecided { evidence, .. } => {
+                Ok(Passed { undecided: Some(self.undecided(&evidence)), ..passed })
+            }
             Tested::Passed(Evidence { counts, stale }) => {
                 let advice = stale.as_ref().map(|why| {
                     format!("\n          This does not show that its bug is fixed: {why}.{}", self.renewal())

@@ -12,6 +12,7 @@ use stormglass_subject::judge::{AVAILABILITY, WITHIN_BOUNDS};
 use super::evidence::FormName;
 use super::file::KeptFile;
 use super::form::Form;
+use crate::names::PANIC;
 use crate::prepare::{Case, PlanSource, Trial};
 use crate::run::copies::first_planned;
 
@@ -21,9 +22,11 @@ pub(super) const STRETCH: Ratio = Ratio::from_percent(30);
 /// The exact plan of a failure, and its scenario.
 #[derive(Clone)]
 pub(super) struct Ground {
-    /// Only the violated check counts in it.
+    /// Only its checks count in it.
     pub(super) exact: Trial,
     pub(super) check: String,
+    /// The other checks that count, in a plan that was not minimized for one of them.
+    pub(super) others: Vec<String>,
     pub(super) scenario: Option<Case>,
     /// Whether the scenario lists this very failure as known. Its entries then accept nothing.
     pub(super) is_known: bool,
@@ -43,6 +46,46 @@ pub(super) enum Freedom {
 impl Ground {
     pub(super) fn plan(&self) -> &Plan {
         &self.exact.plan
+    }
+
+    /// The ground of a plan with several checks. Those that its scenario has turned off do not count.
+    pub(super) fn of_whole_plan(exact: &Trial, scenario: Option<&Case>) -> Option<Ground> {
+        let counts = |name: &&str| {
+            exact.plan.counts(name)
+                && scenario
+                    .and_then(|it| it.setup.checks.as_ref())
+                    .is_none_or(|on| on.iter().any(|it| it == name))
+        };
+        let names = exact.setup.subject.checks().into_iter().map(|it| it.name).filter(counts);
+        let (check, others, scenario) = (PANIC.to_owned(), Vec::new(), scenario.cloned());
+        Ground { exact: exact.clone(), check, others, scenario, is_known: false }
+            .with_checks(names.map(str::to_owned).collect())
+    }
+
+    /// The same with only those of its checks that hold in every plan; `None` if it has no such check.
+    pub(super) fn for_any_plan(&self) -> Option<Ground> {
+        let holds = |check: &&String| {
+            let alone = Ground { check: (*check).clone(), ..self.clone() };
+            alone.freedom() == Freedom::Steps
+                && !alone.needs_time()
+                && (self.scenario.is_some() || !self.exact.is_assertion(check))
+        };
+        self.with_checks([&self.check].into_iter().chain(&self.others).filter(holds).cloned().collect())
+    }
+
+    fn with_checks(&self, checks: Vec<String>) -> Option<Ground> {
+        let (check, others) = checks.split_first().map(|(first, others)| (first.clone(), others.to_vec()))?;
+        let plan = Plan { checks: Some(checks.clone()), ..self.plan().clone() };
+        Some(Ground {
+            exact: self.exact.with_times(plan.into()).checked_by(Some(checks)),
+            check,
+            others,
+            ..self.clone()
+        })
+    }
+
+    pub(super) fn has_check(&self, name: &str) -> bool {
+        self.check == name || self.others.iter().any(|it| it == name)
     }
 
     pub(super) fn scenario(&self) -> Option<&Scenario> {

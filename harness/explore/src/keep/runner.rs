@@ -128,7 +128,8 @@ fn run(ground: &Ground, trial: &Trial, copies: &mut Copies) -> Outcome {
         run
     };
     // Forms keep the premise of their own check only.
-    let counts = |name: &str| name == check || [PANIC, HANG].contains(&name) && !ground.has_premise();
+    let counts =
+        |name: &str| ground.has_check(name) || [PANIC, HANG].contains(&name) && !ground.has_premise();
     match run.judged {
         Ok(JudgedRun { run, verdicts, outline, .. }) => {
             // An assertion at the end of a run may expect a system that has had its time to settle.
@@ -138,7 +139,7 @@ fn run(ground: &Ground, trial: &Trial, copies: &mut Copies) -> Outcome {
                 it.at >= Some(plan.timeline.end)
                     && is_cut_off
                     && plan.seed != ground.plan().seed
-                    && trial.is_assertion(check)
+                    && trial.is_assertion(&it.check)
             };
             let violated = verdicts
                 .iter()
@@ -148,14 +149,18 @@ fn run(ground: &Ground, trial: &Trial, copies: &mut Copies) -> Outcome {
             let violated_at = violated.and_then(|it| it.violation()?.at);
             outcome.ended = outcome.ended.max(violated_at.unwrap_or_default());
             let is_open = |it: &Verdict| {
-                [check, PANIC, HANG, "limits"].contains(&it.check()) && !it.violation().is_some_and(is_unfair)
+                (ground.has_check(it.check()) || [PANIC, HANG, "limits"].contains(&it.check()))
+                    && !it.violation().is_some_and(is_unfair)
             };
             outcome.facts.extend((!verdicts.iter().any(is_open)).then_some(Fact::Decided));
             for it in outline.operations() {
                 *outcome.operations.entry(it.op).or_default() |= it.outcome.ok().is_some();
             }
-            outcome.has_cases = run.counts.cases_of(check).next().is_some();
-            let has_judged = run.counts.cases_of(check).any(|cases| cases.judged > 0);
+            let cases = || {
+                [&ground.check].into_iter().chain(&ground.others).flat_map(|check| run.counts.cases_of(check))
+            };
+            outcome.has_cases = cases().next().is_some();
+            let has_judged = cases().any(|cases| cases.judged > 0);
             outcome.facts.extend(has_judged.then_some(Fact::Judged));
             let has_resumed = resumes(&run.injected_faults, &outline, violated_at);
             outcome.facts.extend(has_resumed.then_some(Fact::Resumes));

@@ -59,7 +59,7 @@ pub(super) fn test_nearby(ground: Option<&Ground>, is_older: bool) -> Tested {
         counts = format!("its plan and {} nearby runs pass", runs.len());
     }
     match ground.filter(|_| is_older).and_then(|ground| missing_situation(ground, runs)) {
-        Some(why) => undecided(counts, why, false),
+        Some(why) => undecided(counts, why),
         None => {
             let stale = Some("the file has only an exact plan, which any edit can disarm".to_owned());
             Tested::Passed(Evidence { counts, stale })
@@ -67,15 +67,27 @@ pub(super) fn test_nearby(ground: Option<&Ground>, is_older: bool) -> Tested {
     }
 }
 
+/// The result of further runs for a plan with several checks. Nearby runs get only those that hold in every plan.
+pub(super) fn test_whole_plan(ground: &Ground) -> Tested {
+    let tested = match test_nearby(ground.for_any_plan().as_ref(), false) {
+        Tested::Passed(Evidence { counts, .. }) => match missing_situation(ground, Vec::new()) {
+            Some(why) => undecided(counts, why),
+            None => Tested::Passed(Evidence { counts, stale: None }),
+        },
+        tested => tested,
+    };
+    with_seeds(ground, tested)
+}
+
 /// The result after seeds of the scenario, if no run has failed so far.
 pub(super) fn with_seeds(ground: &Ground, tested: Tested) -> Tested {
-    let (Evidence { counts, stale }, doubt) = match tested {
-        Tested::Passed(evidence) => (evidence, None),
-        Tested::Undecided { evidence, can_be_renewed } => (evidence, Some(can_be_renewed)),
+    let (Evidence { counts, stale }, has_doubt) = match tested {
+        Tested::Passed(evidence) => (evidence, false),
+        Tested::Undecided { evidence, .. } => (evidence, true),
         Tested::Exact | Tested::Variant(_) => return tested,
     };
     let Some(form) = ground.seeds() else {
-        return undecided(counts, "no seeds could run without its scenario".to_owned(), false);
+        return undecided(counts, "no seeds could run without its scenario".to_owned());
     };
     let draw = |number| ground.draw(&form, Variant { number, boot: 0 }).ok();
     let seeds = match search(ground, FormName::Seeds, &SEEDS, &draw) {
@@ -87,25 +99,27 @@ pub(super) fn with_seeds(ground: &Ground, tested: Tested) -> Tested {
     let never_succeeds =
         |kind: &&&str| seeds.iter().chain([&exact]).all(|it| it.operations.get(*kind) != Some(&true));
     if let Some(kind) = exact.operations.keys().find(never_succeeds) {
-        return undecided(counts, format!("no `{kind}` succeeded in its plan or in these seeds"), false);
+        return undecided(counts, format!("no `{kind}` succeeded in its plan or in these seeds"));
     }
     let is_in_no_seed = |fact: &Fact| {
         !matches!(fact, Fact::FaultAtPoint(_)) && seeds.iter().all(|it| !it.facts.contains(fact))
     };
-    let missing = planned(ground.plan(), exact.has_cases).iter().find(|fact| is_in_no_seed(fact)).cloned();
-    match (doubt, missing) {
+    let missing = planned(ground.plan(), ground.others.is_empty(), exact.has_cases)
+        .iter()
+        .find(|fact| is_in_no_seed(fact))
+        .cloned();
+    match (has_doubt, missing) {
         // Seeds that reach the situation become a form of the renewed file.
-        (Some(can_be_renewed), missing) => Tested::Undecided {
-            evidence: Evidence { counts, stale },
-            can_be_renewed: can_be_renewed || missing.is_none(),
-        },
-        (None, Some(fact)) => undecided(counts, format!("in all of these seeds, {fact}"), true),
-        (None, None) => Tested::Passed(Evidence { counts, stale }),
+        (true, missing) => {
+            Tested::Undecided { evidence: Evidence { counts, stale }, can_be_renewed: missing.is_none() }
+        }
+        (false, Some(fact)) => undecided(counts, format!("in all of these seeds, {fact}")),
+        (false, None) => Tested::Passed(Evidence { counts, stale }),
     }
 }
 
-const fn undecided(counts: String, why: String, can_be_renewed: bool) -> Tested {
-    Tested::Undecided { evidence: Evidence { counts, stale: Some(why) }, can_be_renewed }
+const fn undecided(counts: String, why: String) -> Tested {
+    Tested::Undecided { evidence: Evidence { counts, stale: Some(why) }, can_be_renewed: false }
 }
 
 /// The outcome of each run, or the first run that fails. `draw` returns `None` for a plan that is invalid.
@@ -146,7 +160,7 @@ fn nearby(ground: &Ground, form: &Form, number: u64) -> Option<Trial> {
 /// What the exact run and the nearby ones lack, unless one of them has the whole situation of the plan.
 fn missing_situation(ground: &Ground, mut runs: Vec<Facts>) -> Option<String> {
     let exact = Runner::new(ground, 1).run(&ground.exact);
-    let situation = planned(ground.plan(), exact.has_cases);
+    let situation = planned(ground.plan(), ground.others.is_empty(), exact.has_cases);
     runs.push(exact.facts);
     if runs.iter().any(|facts| situation.iter().all(|fact| facts.contains(fact))) {
         return None;

@@ -46,11 +46,12 @@ pub(super) enum Fact {
 
 pub(super) type Facts = SortedSet<Fact>;
 
-/// The situation of a failure whose file has not recorded one. Each fault of a minimized plan was needed, so it must still happen.
-pub(super) fn planned(plan: &Plan, has_cases: bool) -> Facts {
+/// The situation of a failure whose file has not recorded one. Each fault of a minimized plan was needed, so it must still happen. Of another
+/// plan, only the written faults must.
+pub(super) fn planned(plan: &Plan, is_minimized: bool, has_cases: bool) -> Facts {
     let mut facts = Facts::from_iter([Fact::Decided]);
     facts.extend(has_cases.then_some(Fact::Judged));
-    for fault in &plan.faults {
+    for fault in plan.faults.iter().filter(|it| is_minimized || it.timed().is_some()) {
         let kind = fault.inject.unlimited().kind();
         facts.insert(Fact::Fault(kind));
         facts.extend(fault.after.is_some().then_some(Fact::FaultAtPoint(kind)));

@@ -37,6 +37,8 @@ pub struct Kept {
     pub is_older: bool,
     /// `None` if the plan names no single check.
     pub(super) ground: Option<Ground>,
+    /// That of an older plan with several checks. It can have no forms.
+    whole: Option<Ground>,
 }
 
 impl Kept {
@@ -55,7 +57,8 @@ impl Kept {
             None => (subject.saved(source)?, Vec::new()),
         };
         let trial = exact.case.draw(&exact.case.source, Seed(0)).ok();
-        let ground = trial.filter(|it| it.setup.repeats()).and_then(|exact| {
+        let trial = trial.filter(|it| it.setup.repeats());
+        let ground = trial.clone().and_then(|exact| {
             let check = match exact.plan.checks.as_deref()? {
                 [] => PANIC.to_owned(),
                 [check] => check.clone(),
@@ -64,6 +67,7 @@ impl Kept {
             Some(Ground {
                 exact,
                 check,
+                others: Vec::new(),
                 scenario: scenario.cloned(),
                 is_known: file.as_ref().is_some_and(|it| it.is_known),
             })
@@ -86,7 +90,10 @@ impl Kept {
         followed.retain(|it| it != settings::FAULTS || needs_faults);
         let follows = scenario.is_some() && file.as_ref().is_some_and(|it| it.follows.is_some());
         let is_older = source.plan_head(&[subject.name])?.is_older;
-        Ok(Kept { exact, follows, followed, file, is_older, ground })
+        let whole = trial
+            .filter(|_| is_older && ground.is_none())
+            .and_then(|it| Ground::of_whole_plan(&it, scenario));
+        Ok(Kept { exact, follows, followed, file, is_older, ground, whole })
     }
 
     /// The same for a plan that was made from this case.
@@ -128,7 +135,7 @@ impl Kept {
     /// Whether it is a failure whose scenario was not found.
     #[must_use]
     pub fn lacks_scenario(&self) -> bool {
-        self.ground.as_ref().is_some_and(|it| it.scenario.is_none())
+        self.ground.iter().chain(&self.whole).any(|it| it.scenario.is_none())
     }
 
     /// Whether it is the plan of one failure, which can have forms.
@@ -137,10 +144,19 @@ impl Kept {
         self.ground.is_some()
     }
 
+    /// Whether [`Kept::test`] has more to run than the exact plan.
+    #[must_use]
+    pub const fn has_further_runs(&self) -> bool {
+        self.ground.is_some() || self.whole.is_some()
+    }
+
     /// Runs the exact plan and then the forms, in a fixed order. Of a file with only a plan, it makes only nearby runs. If all pass, a plan of an
     /// older model also gets seeds of its scenario.
     #[must_use]
     pub fn test(&self) -> Tested {
+        if let Some(whole) = &self.whole {
+            return searching::test_whole_plan(whole);
+        }
         let tested = match self.file.as_ref().zip(self.ground.as_ref()) {
             Some((file, ground)) => self.test_forms(file, ground),
             None => searching::test_nearby(self.ground.as_ref(), self.is_older),
@@ -207,7 +223,7 @@ impl Kept {
             true => Tested::Exact,
             false => match Evidence::of(forms, &facts) {
                 evidence if self.is_older && evidence.stale.is_some() => {
-                    Tested::Undecided { evidence, can_be_renewed: true }
+                    Tested::Undecided { evidence, can_be_renewed: false }
                 }
                 evidence => Tested::Passed(evidence),
             },
