@@ -42,9 +42,9 @@ test *arguments:
 [group('everyday')]
 lint:
     .ci/tools python
-    shellcheck -x .ci/run .ci/nightly .ci/tools .ci/unpack-debs .ci/install-test .ci/try-compose .ci/cache .ci/dist/build .ci/dist/test harness/fleet/tests/slurm.sh harness/fleet/tests/slurm/*.sh systems-under-test/servers/*/*.sh systems-under-test/orders/*.sh harness/programs/system/tests/repeat.sh harness/engines/mini-redis/run
+    shellcheck -x .ci/run .ci/nightly .ci/tools .ci/unpack-debs .ci/install-test .ci/try-compose .ci/cache .ci/dist/build .ci/dist/test harness/cli/tests/slurm.sh harness/cli/tests/slurm/*.sh systems-under-test/servers/*/*.sh systems-under-test/orders/*.sh harness/programs/system/tests/repeat.sh harness/engines/mini-redis/run
     ruff format --no-cache --check {{scripts}}
-    ruff check --config .ci/ruff.toml --no-cache {{scripts}} harness/python harness/fleet/tests/slurm harness/programs systems-under-test/servers systems-under-test/shop systems-under-test/outages systems-under-test/orders snapshots/inputs/networks snapshots/inputs/stack scenarios/tests scenarios/benches
+    ruff check --config .ci/ruff.toml --no-cache {{scripts}} harness/python harness/cli/tests/slurm harness/programs systems-under-test/servers systems-under-test/shop systems-under-test/outages systems-under-test/orders snapshots/inputs/networks snapshots/inputs/stack scenarios/tests scenarios/benches
     mypy --strict --cache-dir target/mypy {{scripts}}
     ruff format --config .ci/ruff.toml --no-cache --check harness/python
     mypy --strict --cache-dir target/mypy --python-version 3.10 harness/python
@@ -241,7 +241,7 @@ page-test *arguments:
 [group('test')]
 fleet-slurm:
     cargo build
-    harness/fleet/tests/slurm.sh target/debug/stormglass
+    harness/cli/tests/slurm.sh target/debug/stormglass
 
 # Generates, builds and tests the crates of `init`, and follows the tutorial: `just flavours async tutorial`.
 [group('test')]
@@ -270,13 +270,13 @@ sabotage first="0" part="":
 # Checks every judge against a brute-force oracle on this many small random histories per model, and the specialized algorithms against the general search on a twentieth as many larger ones.
 [group('test')]
 check-oracles cases="200000":
-    STORMGLASS_CHECK_CASES={{cases}} cargo test -p stormglass-linearizability -p stormglass-isolation -p stormglass-judges --test suite
+    STORMGLASS_CHECK_CASES={{cases}} cargo test -p stormglass-check --test suite
 
 # Compares the verdicts of `check` with a folder of published histories and their known verdicts. The folder is not part of this project.
 [group('test')]
 check-corpora folder:
     test -d {{folder}}
-    STORMGLASS_CORPORA={{folder}} cargo test -p stormglass-cli --test corpora -- --ignored
+    STORMGLASS_CORPORA={{folder}} cargo test -p stormglass-cli --test suite corpora:: -- --ignored
 
 # Fuzzes each parser of histories for this many seconds (needs a nightly compiler and cargo-fuzz).
 [group('test')]
@@ -286,7 +286,7 @@ fuzz seconds="60":
 # Fuzzes the parsers on any compiler, without coverage: this many mutations of each seed file.
 [group('test')]
 fuzz-stable cases="100000":
-    STORMGLASS_FUZZ_CASES={{cases}} cargo test -p stormglass-formats --test seeds
+    STORMGLASS_FUZZ_CASES={{cases}} cargo test -p stormglass-formats --test suite seeds::
 
 # Reviews changed snapshots one by one (needs cargo-insta).
 [group('test')]
@@ -460,7 +460,7 @@ mutants *arguments:
 # Times the checkers on generated histories.
 [group('measure')]
 bench-check *arguments:
-    cargo bench --profile sweep -p stormglass-linearizability -p stormglass-isolation -- {{arguments}}
+    cargo bench --profile sweep -p stormglass-check -- {{arguments}}
 
 # Measures how long `check` takes for the etcd logs and texts of that folder.
 [group('measure')]
@@ -494,7 +494,7 @@ thousand-servers profile="release":
 [group('measure')]
 fleet-limits:
     cargo build --release
-    harness/fleet/tests/limits.sh target/release/stormglass
+    harness/cli/tests/limits.sh target/release/stormglass
 
 # Counts the lines of code of each protocol and state machine.
 [group('measure')]

@@ -21,22 +21,17 @@
 //! assert_eq!(violation.summary, "read 1 → nothing, but 41 had been written 10ns before the read began");
 //! ```
 //!
-//! This crate only re-exports others. Each can be used alone:
-//!
-//! | module | crate | question |
-//! |---|---|---|
-//! | [`linearizability`] | `stormglass-linearizability` | Did each operation take effect at one instant? |
-//! | [`isolation`] | `stormglass-isolation` | Which isolation levels do the transactions violate? |
-//! | [`histories`] | `stormglass-judges` | Do locks, queues, banks and sessions keep their promises? |
-//! | [`availability`] | `stormglass-availability` | How long was the service down, and for whom? |
+//! | module | question |
+//! |---|---|
+//! | [`linearizability`] | Did each operation take effect at one instant? |
+//! | [`isolation`] | Which isolation levels do the transactions violate? |
+//! | [`histories`] | Do locks, queues, banks and sessions keep their promises? |
+//! | [`availability`] | How long was the service down, and for whom? |
 //!
 //! They check values in memory; `stormglass check HISTORY` checks files. They read no clock, no file and no random
 //! numbers: the same history gives the same verdict everywhere.
 //!
 //! # Design
-//!
-//! **Each kind of checker is a crate.** The kernel and the systems need few of them, and an edit compiles only what uses it. `stormglass-check` re-exports all, so that other projects
-//! need one dependency. Features of one crate would not help: Cargo compiles a workspace with all features that any member asks for.
 //!
 //! **A history is a list of operations.** Each operation has the positions of its invocation and of its completion in one common order. Checkers need both together, so a history is not a
 //! list of separate events.
@@ -54,13 +49,11 @@
 
 pub use stormglass_availability as availability;
 #[cfg(feature = "isolation")]
-pub use stormglass_isolation as isolation;
-pub use stormglass_judges as histories;
-pub use stormglass_linearizability as linearizability;
+pub mod isolation;
+pub mod histories;
+pub mod linearizability;
 
 pub use stormglass_core::{history, id, op, time, verdict};
 
-pub use stormglass_judges::vacuity;
-pub use stormglass_linearizability::{
-    KvModel, Model, generate, linearizable, linearizable_with, model, models,
-};
+pub use crate::histories::vacuity;
+pub use crate::linearizability::{KvModel, Model, generate, linearizable, linearizable_with, model, models};

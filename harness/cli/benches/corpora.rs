@@ -1,7 +1,7 @@
 //! Measures how fast published histories are read and judged. They are not part of this project.
 //!
 //! `STORMGLASS_CORPORA=FOLDER cargo bench -p stormglass-cli --bench corpora` (`just bench-corpora FOLDER`) expects the folder
-//! that `tests/corpora.rs` describes. The results are milliseconds of one thread, the best of ten measurements.
+//! that `tests/suite/corpora.rs` describes. The results are milliseconds of one thread, the best of ten measurements.
 
 #![allow(clippy::print_stdout, reason = "a benchmark prints its table")]
 

@@ -2,8 +2,8 @@
 
 use std::path::Path;
 
-use stormglass_console::Console;
 use stormglass_explore::Registry;
+use stormglass_runner::Console;
 
 use crate::invocation::Caller;
 use crate::library::Library;

@@ -7,8 +7,8 @@ use std::thread;
 
 use clap::builder::TypedValueParser;
 use clap::{Arg, Args, Command};
-pub use stormglass_console::seeds::seeds;
 use stormglass_files::Override;
+pub use stormglass_runner::seeds::seeds;
 
 /// The run that a command is about: one seed of a scenario, or a saved plan.
 #[derive(Debug, Args)]

@@ -5,8 +5,8 @@ use std::io::Write;
 use std::process::ExitCode;
 
 use clap::{CommandFactory, FromArgMatches};
-use stormglass_console::output::unmasked;
 use stormglass_explore::sweep::WORKER;
+use stormglass_runner::output::unmasked;
 
 use crate::app::App;
 use crate::commands::{Command, CommandLine};

@@ -1,10 +1,10 @@
 //! Repeats the seed that found a planted bug without that bug. If it fails again, the failure has another cause.
 
-use stormglass_console::single_run::diagnosed;
 use stormglass_core::random::Seed;
 use stormglass_explore::Report;
 use stormglass_plan::scenario::{Expect, Scenario};
 use stormglass_report::{Failure, failure_page};
+use stormglass_runner::single_run::diagnosed;
 
 use crate::app::App;
 use crate::exit::UsageError;

@@ -2,7 +2,7 @@
 
 use std::sync::OnceLock;
 
-pub use stormglass_console::exit::{ExitStatus, INVALID_INPUT, UsageError};
+pub use stormglass_runner::exit::{ExitStatus, INVALID_INPUT, UsageError};
 
 /// The status of a simulated command. The process exits with it, although [`ExitStatus`] has only a few.
 pub(crate) static PASSED_ON: OnceLock<u8> = OnceLock::new();

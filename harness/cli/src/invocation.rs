@@ -4,6 +4,6 @@
 //! Otherwise they begin with the name or path that the user typed. Wrappers set a variable.
 
 #[doc(hidden)]
-pub use stormglass_console::invocation::TEST_ARGUMENTS;
-pub(crate) use stormglass_console::invocation::{Caller, extended, of_process, with_profile};
-pub use stormglass_console::invocation::{of_test, of_tested_package, quoted};
+pub use stormglass_runner::invocation::TEST_ARGUMENTS;
+pub(crate) use stormglass_runner::invocation::{Caller, extended, of_process, with_profile};
+pub use stormglass_runner::invocation::{of_test, of_tested_package, quoted};

@@ -3,8 +3,6 @@
 use std::io::Write;
 use std::path::{Path, PathBuf};
 
-use stormglass_console::kept::judging::{self, Passed};
-use stormglass_console::kept::misplaced;
 use stormglass_core::random::Seed;
 use stormglass_core::verdict::{Undecided, Verdict, Violation};
 use stormglass_explore::Case;
@@ -12,6 +10,8 @@ use stormglass_explore::keep::Origin;
 use stormglass_files::{Source, compose_files};
 use stormglass_plan::scenario::Scenario;
 use stormglass_report::failure_page;
+use stormglass_runner::kept::judging::{self, Passed};
+use stormglass_runner::kept::misplaced;
 
 use crate::app::App;
 use crate::containers;

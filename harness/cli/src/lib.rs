@@ -20,6 +20,9 @@ pub mod invocation;
 mod reserved_stdout;
 mod signals;
 
+#[cfg(feature = "fleet")]
+pub mod fleet;
+
 pub mod library;
 mod app;
 mod selection;
@@ -48,9 +51,9 @@ mod command_line;
 #[doc(hidden)]
 pub mod plain_test;
 
-use stormglass_console::{files, html_page, output, plan_file, progress, stop};
+use stormglass_runner::{files, html_page, output, plan_file, progress, stop};
 
 pub use app::App;
 pub use library::Library;
 pub use reserved_stdout::ReservedStdout;
-pub use stormglass_console::watchdog::start_watchdog;
+pub use stormglass_runner::watchdog::start_watchdog;

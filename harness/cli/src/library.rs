@@ -129,7 +129,7 @@ impl Library {
     /// # Errors
     /// If the folder exists but cannot be read.
     pub fn kept(&self) -> Result<Vec<PathBuf>, UsageError> {
-        stormglass_console::kept::plans_in(&self.regressions())
+        stormglass_runner::kept::plans_in(&self.regressions())
     }
 
     /// The names of all scenarios except the [skipped](Library::skipped) ones, sorted. They are those of the shipped scenarios only if the folder is missing or empty.

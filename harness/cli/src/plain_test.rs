@@ -3,13 +3,13 @@
 use std::ffi::OsString;
 use std::io;
 
-use stormglass_alerts::{AlertCheck, needs_promtool};
-use stormglass_console::plain_test::{self, warn_about_orphans};
-pub use stormglass_console::plain_test::{as_invalid, is_invalid, scenario_name};
-use stormglass_console::test_sweep::{Found, TestSweep, seeds_to_run};
 use stormglass_explore::shrink::Effort;
 use stormglass_explore::{Case, Registry, Report};
 use stormglass_plan::scenario::Scenario;
+use stormglass_runner::alerts::{AlertCheck, needs_promtool};
+use stormglass_runner::plain_test::{self, warn_about_orphans};
+pub use stormglass_runner::plain_test::{as_invalid, is_invalid, scenario_name};
+use stormglass_runner::test_sweep::{Found, TestSweep, seeds_to_run};
 
 use crate::exit::{ExitStatus, UsageError};
 use crate::{App, Library, kept};

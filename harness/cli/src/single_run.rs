@@ -1,7 +1,7 @@
 //! Finds the run that a command replays, explains or minimizes.
 
-pub(crate) use stormglass_console::single_run::{SingleRun, minimized_case};
 use stormglass_core::random::Seed;
+pub(crate) use stormglass_runner::single_run::{SingleRun, minimized_case};
 
 use crate::app::App;
 use crate::args::RunId;

@@ -16,8 +16,8 @@ use std::path::PathBuf;
 
 use clap::{Args, ValueEnum};
 use stormglass_core::sorted::SortedMap;
+use stormglass_explore::logging::Directives;
 use stormglass_explore::shrink::Effort;
-use stormglass_logging::Directives;
 use stormglass_report::resilience::Surveyed;
 use stormglass_report::sweeps::{self, ScenarioResult};
 use stormglass_report::{Outcome, Tally};

@@ -10,12 +10,12 @@ use std::sync::{Arc, Mutex, PoisonError};
 use std::time::Duration;
 use std::{mem, panic, thread};
 
-use stormglass_console::output::announce;
 use stormglass_explore::failure_groups::FailureGroup;
 use stormglass_explore::{Case, Report, Sweep};
 use stormglass_plan::problem::Problem;
 use stormglass_plan::scenario::Scenario;
 use stormglass_report::Tally;
+use stormglass_runner::output::announce;
 
 use crate::exit::{ExitStatus, UsageError};
 use crate::invocation::Caller;

@@ -16,7 +16,7 @@ pub(crate) fn line() -> String {
         None => source(Path::new(env!("CARGO_MANIFEST_DIR")), &std::env::current_exe().unwrap_or_default()),
     });
     #[cfg(feature = "fleet")]
-    parts.push(match stormglass_fleet::build::identity() {
+    parts.push(match crate::fleet::build::identity() {
         Ok(build) => format!("build {build}"),
         Err(error) => format!("build unknown: {error}"),
     });

@@ -2,10 +2,10 @@
 
 use std::sync::Arc;
 
+#[cfg(feature = "command")]
+use crate::logging::Directives;
 use stormglass_core::random::Seed;
 use stormglass_core::trace::Trace;
-#[cfg(feature = "command")]
-use stormglass_logging::Directives;
 use stormglass_plan::engine::Tracing;
 use stormglass_plan::plan::Plan;
 use stormglass_plan::problem::Problem;
@@ -205,7 +205,7 @@ impl Case {
             };
             match milestones {
                 Ok(milestones) => {
-                    milestones.into_iter().for_each(|(at, milestone)| incident.marks.add(at, milestone))
+                    milestones.into_iter().for_each(|(at, milestone)| incident.marks.add(at, milestone));
                 }
                 Err(why) => incident.remarks.push(format!("The alerts of Prometheus are not marked: {why}.")),
             }

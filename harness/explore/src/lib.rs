@@ -14,6 +14,9 @@
 
 mod names;
 mod threads;
+
+#[cfg(feature = "command")]
+pub mod logging;
 pub mod report;
 #[cfg(feature = "costly")]
 #[allow(missing_docs, clippy::missing_errors_doc, reason = "its items are hidden")]

@@ -15,11 +15,11 @@ pub mod watchdog;
 use std::borrow::Cow;
 use std::sync::Arc;
 
+#[cfg(feature = "command")]
+use crate::logging::Listener;
 use stormglass_core::time::Time;
 use stormglass_core::trace::{Logs, Record, Trace};
 use stormglass_core::verdict::Verdict;
-#[cfg(feature = "command")]
-use stormglass_logging::Listener;
 use stormglass_plan::engine::Tracing;
 use stormglass_plan::plan::Plan;
 use stormglass_plan::probe::Probe;

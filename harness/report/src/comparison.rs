@@ -25,7 +25,7 @@ use stormglass_plan::scenario::Scenario;
 use crate::command_line::extended;
 use crate::figures::{Figures, Statistics, nines, with_unit};
 use crate::result::{Outcome, Tally};
-use crate::{distributions, table};
+use crate::{distributions, results};
 
 #[cfg(feature = "html")]
 pub use curve::Parameter;
@@ -155,7 +155,7 @@ impl Variant {
         let Tally { violated, runs, .. } = self.tally;
         match self.tally.outcome(&self.scenario) {
             Outcome::Found => format!("VIOLATED {violated} of {runs}, as the scenario expects"),
-            _ => table::result(&self.scenario, &self.tally),
+            _ => results::result(&self.scenario, &self.tally),
         }
     }
 

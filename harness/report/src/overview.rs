@@ -1,17 +1,17 @@
 //! The overview of a sweep as one HTML file: verdicts, reach, what each check judged, the effects of faults, and links to failures.
 
+use crate::claims::{Claims, Status};
+use crate::needs::beyond_promise;
+use crate::totals::BeyondGroup;
 use askama::Template;
 use stormglass_core::random::Seed;
 use stormglass_core::verdict::Verdict;
 use stormglass_plan::diagnosis::BeyondPromise;
 use stormglass_plan::scenario::Scenario;
-use stormglass_story::claims::{Claims, Status};
-use stormglass_story::needs::beyond_promise;
-use stormglass_story::totals::BeyondGroup;
 
 use crate::reach::{self, Reached};
 use crate::result::{Outcome, Tally};
-use crate::{coverage, table};
+use crate::{coverage, results};
 
 /// The page while it is put together. It needs no network.
 #[derive(Debug, Template)]
@@ -112,8 +112,8 @@ impl Sweep {
             Table { title: "Checks", headings: &coverage::HEADINGS, rows: checked.rows(), is_folded: false },
             Table {
                 title: "Faults",
-                headings: &table::FAULT_HEADINGS,
-                rows: table::fault_rows(tally).map(Vec::from).collect(),
+                headings: &results::FAULT_HEADINGS,
+                rows: results::fault_rows(tally).map(Vec::from).collect(),
                 is_folded: false,
             },
             Table { title: "Reach", headings: &reach::HEADINGS, rows: conditions, is_folded: is_drill },
@@ -122,7 +122,7 @@ impl Sweep {
         Sweep {
             name: scenario.name.clone(),
             about: scenario.about.clone(),
-            result: table::result(scenario, tally),
+            result: results::result(scenario, tally),
             class,
             verdicts: [tally.ok, tally.violated, tally.unknown],
             reach,

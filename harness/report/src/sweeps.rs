@@ -6,11 +6,11 @@ mod junit;
 mod lines;
 mod markdown;
 
+use crate::needs::beyond_promise;
+use crate::totals::BeyondGroup;
 use stormglass_core::random::Seed;
 use stormglass_core::verdict::Verdict;
 use stormglass_plan::scenario::Scenario;
-use stormglass_story::needs::beyond_promise;
-use stormglass_story::totals::BeyondGroup;
 
 pub use github::github;
 #[cfg(feature = "junit")]

@@ -1,130 +1,66 @@
-//! Tables of results, faults and lists.
+//! Tables as text with aligned columns.
 
-use std::time::Duration;
+use std::ops::Range;
 
-use stormglass_core::verdict::Verdict;
-use stormglass_explore::report::Report;
-use stormglass_plan::scenario::Scenario;
-use stormglass_story::table::aligned;
+use unicode_width::UnicodeWidthStr;
 
-use crate::result::{Outcome, Tally};
-
-pub use stormglass_story::table::columns;
-pub(crate) use stormglass_story::table::filled_columns;
-
-pub(crate) const FAULT_HEADINGS: [&str; 4] = ["fault", "times", "operations during it", "effect"];
-
-/// The results of several scenarios, one row for each.
+/// A table with headings and aligned columns.
 #[must_use]
-pub fn results_table<'r>(results: impl IntoIterator<Item = (&'r Scenario, &'r Tally)>) -> String {
-    let mut rows = Vec::new();
-    for (scenario, tally) in results {
-        rows.push(vec![
-            scenario.name.clone(),
-            scenario.bug.clone().unwrap_or_default(),
-            tally.runs.to_string(),
-            tally.operations.to_string(),
-            tally.faults.to_string(),
-            result(scenario, tally),
-        ]);
+pub fn columns<const N: usize>(headings: [&str; N], rows: impl IntoIterator<Item = [String; N]>) -> String {
+    let mut all = Vec::new();
+    for row in rows {
+        all.push(Vec::from(row));
     }
-    aligned(&["scenario", "bug", "seeds", "operations", "faults", "result"], &rows, 2..5)
+    aligned(&headings, &all, 0..0)
 }
 
-/// The result of one scenario in a few words.
-pub(crate) fn result(scenario: &Scenario, tally: &Tally) -> String {
-    let alerts = match (&scenario.alerts, tally.alerts_checked) {
-        (None, _) => String::new(),
-        (Some(_), 0) => "; alerts NOT CHECKED".to_owned(),
-        (Some(_), checked) => format!("; alerts checked in {checked} of {}", tally.runs),
-    };
-    let (checked, mut result) = (tally.checked(), outcome(scenario, tally));
-    if tally.outcome(scenario) == Outcome::Ok {
-        if checked.beyond_bounds() > 0 {
-            result += &format!(
-                "; a bound exceeded under an excuse in {} of {}",
-                checked.beyond_bounds(),
-                tally.runs
-            );
+/// A table without those columns that are empty in all rows.
+#[must_use]
+pub fn filled_columns(headings: &[&str], rows: &[Vec<String>]) -> String {
+    let (mut headings, mut rows) = (headings.to_vec(), rows.to_vec());
+    for column in (0..headings.len()).rev() {
+        if rows.iter().all(|row| row[column].is_empty()) {
+            headings.remove(column);
+            rows.iter_mut().for_each(|row| drop(row.remove(column)));
         }
-        let claims = tally.claims(scenario);
-        for words in ["NOT CHECKED", "NOT INJECTED", "OCCURRED"] {
-            let names =
-                Vec::from_iter(claims.omissions().filter(|it| it.word() == words).map(|it| &it.name[..]));
-            if !names.is_empty() {
-                result += &format!("; {words}: {}", names.join(", "));
+    }
+    aligned(&headings, &rows, 0..0)
+}
+
+/// A table in which the columns `right` are aligned at their ends. A cell may have several lines.
+#[must_use]
+pub fn aligned(headings: &[&str], rows: &[Vec<String>], right: Range<usize>) -> String {
+    let mut lines = vec![headings.to_vec()];
+    for row in rows {
+        let first = lines.len();
+        for (column, cell) in row.iter().enumerate() {
+            for (line, text) in (first..).zip(cell.split('\n')) {
+                lines.resize(lines.len().max(line + 1), vec![""; headings.len()]);
+                lines[line][column] = text;
             }
         }
     }
-    result + &alerts
-}
-
-fn outcome(scenario: &Scenario, tally: &Tally) -> String {
-    let by = |report: Option<&Report>| match report {
-        Some(report) => format!("{} at seed {}", report.verdict.check(), report.seed),
-        None => "nothing".to_owned(),
-    };
-    match tally.outcome(scenario) {
-        Outcome::Ok if tally.expected_losses > 0 => {
-            format!("ok, expected loss in {} of {}", tally.expected_losses, tally.runs)
-        }
-        Outcome::Ok => "ok".to_owned(),
-        Outcome::Found => format!("found by {}", found_by(tally)),
-        Outcome::NotFound if tally.violated > 0 => {
-            format!("NOT FOUND by the expected check, but {}", by(tally.first_violation()))
-        }
-        Outcome::NotFound => "NOT FOUND".to_owned(),
-        Outcome::Unknown if tally.unknown == 0 && tally.skipped == 0 => {
-            format!("UNDECIDED: {}", tally.missing(scenario).unwrap_or_default())
-        }
-        Outcome::Unknown if tally.unknown == 0 => {
-            format!("INTERRUPTED, {} seeds not run", tally.skipped)
-        }
-        Outcome::Unknown => {
-            format!("UNDECIDED {} of {}: {}", tally.unknown, tally.runs, by(tally.first_unknown.as_ref()))
-        }
-        Outcome::Violated => {
-            let unknown = tally.first_unknown.as_ref();
-            let unknown = unknown.map(|it| format!("; UNDECIDED {}: {}", tally.unknown, by(Some(it))));
-            let (violated, first) = (tally.violated, by(tally.first_violation()));
-            format!("VIOLATED {violated} of {}: {first}{}", tally.runs, unknown.unwrap_or_default())
+    let mut texts = vec![String::new(); lines.len()];
+    for column in 0..headings.len() {
+        let width = lines.iter().map(|line| line[column].width()).fold(1, usize::max);
+        for (text, line) in texts.iter_mut().zip(&lines) {
+            let (cell, fill) = (line[column], " ".repeat(width - line[column].width()));
+            *text +=
+                &if right.contains(&column) { format!(" {fill}{cell} ") } else { format!(" {cell}{fill} ") };
         }
     }
+    texts.iter_mut().for_each(|text| text.truncate(text.trim_end().len()));
+    texts.join("\n")
 }
 
-fn found_by(tally: &Tally) -> String {
-    let Some(report) = &tally.found else { return "nothing".to_owned() };
-    let mut checks: Vec<&str> = Vec::new();
-    for verdict in report.verdicts.iter().filter(|verdict| matches!(verdict, Verdict::Violated(_))) {
-        if !checks.contains(&verdict.check()) {
-            checks.push(verdict.check());
-        }
-    }
-    format!("{} at seed {}", checks.join(", "), report.seed)
-}
+#[cfg(test)]
+mod tests {
+    use super::*;
 
-/// The effects of all faults of a sweep, one row for each kind.
-#[must_use]
-pub fn fault_table(tally: &Tally) -> String {
-    columns(FAULT_HEADINGS, fault_rows(tally))
-}
-
-/// The cells of this table.
-pub(crate) fn fault_rows(tally: &Tally) -> impl Iterator<Item = [String; 4]> {
-    tally.effects.iter().map(|(kind, (faults, effect))| {
-        [kind.name().to_owned(), faults.to_string(), effect.overlapped.to_string(), effect.to_string()]
-    })
-}
-
-/// A long duration in two units: `1 h 12 min`, `38 s`.
-#[must_use]
-pub fn long_time(span: Duration) -> String {
-    let secs = span.as_secs();
-    match secs {
-        0..60 => format!("{secs} s"),
-        60..3_600 => format!("{} min {} s", secs / 60, secs % 60),
-        3_600..86_400 => format!("{} h {} min", secs / 3_600, secs % 3_600 / 60),
-        86_400..172_800 => format!("1 day {} h", secs % 86_400 / 3_600),
-        _ => format!("{} days {} h", secs / 86_400, secs % 86_400 / 3_600),
+    #[test]
+    fn wide_characters_and_line_breaks_keep_the_columns_aligned() {
+        let rows = [["日本", "7", "a\nb"], ["é", "100", ""]].map(|row| row.map(str::to_owned).to_vec());
+        let expected = [" name    n  note", " 日本    7  a", "            b", " é     100"];
+        assert_eq!(aligned(&["name", "n", "note"], &rows, 1..2), expected.join("\n"));
     }
 }

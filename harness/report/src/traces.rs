@@ -6,7 +6,7 @@ mod lines;
 mod perfetto;
 mod shiviz;
 
-use stormglass_story::kind_name as word;
+use crate::kind_name as word;
 
 pub use lines::json_lines;
 pub use perfetto::perfetto;

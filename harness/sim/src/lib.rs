@@ -19,11 +19,11 @@ pub mod testing;
 
 /// The checkers of histories.
 pub mod check {
-    pub use stormglass_core::{history, id, op, time, verdict};
-    pub use stormglass_judges::{self as histories, vacuity};
-    pub use stormglass_linearizability::{
+    pub use stormglass_check::histories::{self as histories, vacuity};
+    pub use stormglass_check::linearizability::{
         self as linearizability, KvModel, Model, linearizable, linearizable_with, model, models,
     };
+    pub use stormglass_core::{history, id, op, time, verdict};
 }
 
 pub use sim::Sim;

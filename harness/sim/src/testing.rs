@@ -13,14 +13,14 @@ mod build;
 
 use std::env;
 
-use stormglass_console::invocation::TEST_ARGUMENTS;
-use stormglass_console::plain_test::PlainTest;
-use stormglass_console::test_sweep::{Found, TestSweep, effort, variable, warn_about};
-use stormglass_console::watchdog::start_watchdog;
 use stormglass_explore::{Registry, Report, unreached_points};
 use stormglass_plan::scenario::Scenario;
-use stormglass_story::reach::Reached;
-use stormglass_story::result::Tally;
+use stormglass_report::reach::Reached;
+use stormglass_report::result::Tally;
+use stormglass_runner::invocation::TEST_ARGUMENTS;
+use stormglass_runner::plain_test::PlainTest;
+use stormglass_runner::test_sweep::{Found, TestSweep, effort, variable, warn_about};
+use stormglass_runner::watchdog::start_watchdog;
 
 /// Runs a scenario built in Rust, as the body of an ordinary test. Its plans in `snapshots/tests` run first. The plan and the page of a failure
 /// are saved in `target/stormglass`.

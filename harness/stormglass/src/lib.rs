@@ -54,7 +54,7 @@ pub use stormglass_plan as plan;
 #[cfg(feature = "programs")]
 pub use stormglass_programs as programs;
 #[cfg(feature = "proptest")]
-pub use stormglass_strategies as strategies;
+pub mod strategies;
 pub use stormglass_threads::outside;
 
 /// What a [`SystemUnderTest`] is told about its promises, and what its closures get.

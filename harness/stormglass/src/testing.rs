@@ -21,16 +21,16 @@ use std::process::ExitCode;
 use std::sync::Arc;
 
 use libtest_mimic::{Arguments, Failed, FormatSetting, Trial};
-use stormglass_alerts::needs_promtool;
 use stormglass_cli::invocation::{TEST_ARGUMENTS, of_test, of_tested_package};
 use stormglass_cli::plain_test::{execute_in_test, judge_first, unchecked_alerts, warn_about_unused_plans};
 use stormglass_cli::{App, Library};
-use stormglass_console::exit::INVALID_INPUT;
-use stormglass_console::output::notice;
-use stormglass_console::plan_file;
-use stormglass_console::test_sweep::{TestSweep, effort};
 use stormglass_explore::Registry;
 use stormglass_plan::scenario::Scenario;
+use stormglass_runner::alerts::needs_promtool;
+use stormglass_runner::exit::INVALID_INPUT;
+use stormglass_runner::output::notice;
+use stormglass_runner::plan_file;
+use stormglass_runner::test_sweep::{TestSweep, effort};
 
 mod failures;
 mod found;

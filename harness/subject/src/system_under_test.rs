@@ -6,6 +6,8 @@ use std::sync::Arc;
 use serde::Serialize;
 use serde::de::DeserializeOwned;
 use stormglass_availability::Measures;
+use stormglass_check::histories::vacuity;
+use stormglass_check::linearizability::{KvModel, linearizable};
 use stormglass_core::facts::Facts;
 use stormglass_core::figure::Figure;
 use stormglass_core::history::{History, OperationId};
@@ -13,8 +15,6 @@ use stormglass_core::op::kv::{KvOp, KvRet};
 use stormglass_core::system::System;
 use stormglass_core::time::Time;
 use stormglass_core::verdict::Verdict;
-use stormglass_judges::vacuity;
-use stormglass_linearizability::{KvModel, linearizable};
 use stormglass_plan::configure::Configuration;
 
 use stormglass_plan::configure::{SettingsSchema, configure, to_table};

@@ -2,12 +2,12 @@
 
 use crate::balancer::Balancing;
 use crate::{figures, goodput};
+use stormglass_check::histories::balance::{Share, distribution};
 use stormglass_core::history::History;
 use stormglass_core::id::NodeId;
 use stormglass_core::op::request::{RequestOp, RequestRet, Tally};
 use stormglass_core::sorted::SortedMap;
 use stormglass_core::verdict::Verdict;
-use stormglass_judges::balance::{Share, distribution};
 use stormglass_subject::{Migrations, NameKind, SystemUnderTest};
 
 /// The significance level of the statistical test. The test's approximation is poor so far out in the tail. With at

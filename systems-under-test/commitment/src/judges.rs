@@ -1,8 +1,8 @@
 //! The checks on histories of atomic commitment systems.
 
+use stormglass_check::histories::bank::{BankRules, bank};
 use stormglass_core::op::bank::{BankOp, BankRet};
 use stormglass_core::system::System;
-use stormglass_judges::bank::{BankRules, bank};
 use stormglass_subject::SystemUnderTest;
 
 mod ledger;

@@ -1,8 +1,8 @@
 //! The checks on histories of the lock service. Checks that need the order of the server's events are monitors.
 
 use crate::{Lock, migrations};
+use stormglass_check::histories::locks::{Holding, fenced_resource, fencing_tokens};
 use stormglass_consensus::raft::unused_when_embedded;
-use stormglass_judges::locks::{Holding, fenced_resource, fencing_tokens};
 use stormglass_subject::SystemUnderTest;
 
 /// The lock service with its checks on histories.

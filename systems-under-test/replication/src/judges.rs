@@ -5,12 +5,12 @@
 use crate::ChainKv;
 use crate::PassiveKv;
 use crate::passive::{Acknowledged, Level, Mode};
+use stormglass_check::histories::durability;
+use stormglass_check::linearizability::{KvModel, linearizable};
 use stormglass_core::history::{Operation, OperationId};
 use stormglass_core::numbered::sort_pairs;
 use stormglass_core::op::kv::{KvOp, KvRet};
 use stormglass_core::prelude::*;
-use stormglass_judges::durability;
-use stormglass_linearizability::{KvModel, linearizable};
 use stormglass_subject::{Absence, Judgement, SystemUnderTest, linearizable_kv, lost_kv_writes};
 
 /// The history of the clients, with durability levels.

@@ -5,11 +5,11 @@ use std::ops::Range;
 use std::path::{Path, PathBuf, absolute};
 
 use clap::Args;
-use stormglass_alerts::{AlertCheck, INSTALL, Promtool};
 use stormglass_core::random::Seed;
 use stormglass_explore::{Report, audited};
 use stormglass_report::failure::timeline_text;
 use stormglass_report::{Failure, failure_page, results_table};
+use stormglass_runner::alerts::{AlertCheck, INSTALL, Promtool};
 
 use crate::app::App;
 use crate::args::{Jobs, seeds};

@@ -3,11 +3,11 @@
 use std::io::Write;
 
 use clap::Args;
-use stormglass_console::invocation::failures_folder;
 use stormglass_explore::Case;
 use stormglass_explore::blame::Forks;
 use stormglass_explore::shrink::Effort;
 use stormglass_report::{Failure, blame_page, failure_page};
+use stormglass_runner::invocation::failures_folder;
 
 use crate::app::App;
 use crate::args::{RunId, cores};

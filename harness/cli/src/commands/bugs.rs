@@ -91,7 +91,7 @@ impl Bugs {
         let (own, shipped) = scenarios.split_at(app.library.own_names()?.len());
         let targets = bugs
             .filter(|(subject, _)| {
-                !self.storm || !self.names.is_empty() || storm_of(&scenarios, *subject).is_some()
+                !self.storm || !self.names.is_empty() || storm_of(&scenarios, subject).is_some()
             })
             .map(|(subject, bug)| {
                 let find = |scenarios| scenario_for(scenarios, subject, bug, self.storm);

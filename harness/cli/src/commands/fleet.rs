@@ -7,8 +7,8 @@ mod work;
 
 use std::io::Write;
 
+use crate::fleet::Workers;
 use clap::{Args, Subcommand};
-use stormglass_fleet::Workers;
 
 use crate::app::App;
 use crate::exit::{ExitStatus, UsageError};

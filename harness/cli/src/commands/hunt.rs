@@ -11,7 +11,6 @@ use std::path::PathBuf;
 use std::sync::Arc;
 
 use clap::Args;
-use stormglass_alerts::AlertCheck;
 use stormglass_core::random::Seed;
 use stormglass_core::time::Duration;
 use stormglass_explore::shrink::Effort;
@@ -20,6 +19,7 @@ use stormglass_files::Override;
 use stormglass_plan::scenario::Scenario;
 use stormglass_report::needs::beyond_promise;
 use stormglass_report::reach::Reached;
+use stormglass_runner::alerts::AlertCheck;
 
 use crate::app::App;
 use crate::args::Jobs;

@@ -3,11 +3,11 @@
 use std::io::Write;
 
 use clap::Args;
-use stormglass_console::keep::Keeping;
-use stormglass_console::keep::forms::Keeper;
 use stormglass_explore::keep::Origin;
 use stormglass_explore::shrink::Effort;
 use stormglass_files::Override;
+use stormglass_runner::keep::Keeping;
+use stormglass_runner::keep::forms::Keeper;
 
 use crate::app::App;
 use crate::args::{Jobs, RunId};

@@ -8,15 +8,15 @@ use std::io::Write;
 use std::path::PathBuf;
 
 use clap::{Args, ValueEnum};
-use stormglass_console::replay::{self, Shown, print_events};
 use stormglass_core::id::Address;
 use stormglass_core::time::{Duration, Time};
 use stormglass_explore::incident::Messages;
+use stormglass_explore::logging::Directives;
 use stormglass_explore::shrink::Effort;
 use stormglass_explore::{Report, traced};
-use stormglass_logging::Directives;
 use stormglass_plan::engine::Tracing;
 use stormglass_report::{Tally, traces};
+use stormglass_runner::replay::{self, Shown, print_events};
 
 use crate::app::App;
 use crate::args::{RunId, cores};

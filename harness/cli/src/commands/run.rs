@@ -7,17 +7,17 @@ use std::io::{self, Write};
 use std::ops::Range;
 
 use clap::Args;
-use stormglass_alerts::{AlertCheck, needs_promtool};
-use stormglass_console::kept::judging::denies_stale;
 use stormglass_core::random::Seed;
 use stormglass_core::verdict::{Undecided, Verdict};
 use stormglass_explore::Searching;
+use stormglass_explore::logging::Directives;
 use stormglass_explore::survey::has_survey;
 use stormglass_files::Override;
 use stormglass_files::compose_files::is_compose;
-use stormglass_logging::Directives;
 use stormglass_plan::scenario::Scenario;
 use stormglass_report::reach::Reached;
+use stormglass_runner::alerts::{AlertCheck, needs_promtool};
+use stormglass_runner::kept::judging::denies_stale;
 
 use crate::app::App;
 use crate::args::{Jobs, seeds};

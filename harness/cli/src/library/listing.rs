@@ -3,9 +3,9 @@
 use std::path::{Path, PathBuf};
 use std::{fmt, fs, io};
 
-use stormglass_console::invocation::FAILURES;
 use stormglass_core::numbered::sort_by;
 use stormglass_files::Source;
+use stormglass_runner::invocation::FAILURES;
 
 use super::{is_plan, is_toml};
 

@@ -2,13 +2,13 @@
 
 use std::path::{Path, PathBuf};
 
-use stormglass_alerts::AlertCheck;
 use stormglass_explore::{Case, Registry, unreached_points};
 use stormglass_files::compose_files::is_compose;
 use stormglass_files::composed::Composed;
 use stormglass_files::{Override, Source};
 use stormglass_plan::problem::Problem;
 use stormglass_plan::scenario::Scenario;
+use stormglass_runner::alerts::AlertCheck;
 
 use super::neighbors::{Neighbors, read_text};
 use super::{KERNEL, Shipped};

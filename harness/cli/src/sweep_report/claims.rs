@@ -6,7 +6,7 @@ use stormglass_plan::boot;
 use stormglass_report::figures::with_unit;
 use stormglass_report::needs::beyond_promise;
 use stormglass_report::reach::Reached;
-use stormglass_report::table::fault_table;
+use stormglass_report::results::fault_table;
 
 use super::result::SweepResult;
 use super::summary::scenario_table;

@@ -2,7 +2,6 @@
 
 use std::io::Write;
 
-use stormglass_alerts::Promtool;
 use stormglass_core::numbered::sort_by_key;
 use stormglass_core::random::Seed;
 use stormglass_explore::{Case, milestones};
@@ -10,6 +9,7 @@ use stormglass_plan::engine::Tracing;
 use stormglass_plan::problem::Problem;
 use stormglass_report::failure::timeline_text;
 use stormglass_report::figures::figures_table;
+use stormglass_runner::alerts::Promtool;
 
 use super::result::SweepResult;
 use crate::app::{App, Drill};

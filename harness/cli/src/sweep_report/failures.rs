@@ -3,19 +3,19 @@
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
-use stormglass_console::invocation::failures_folder;
 use stormglass_core::random::Seed;
 use stormglass_core::sorted::SortedMap;
 use stormglass_explore::incident::Messages;
+use stormglass_explore::logging::Directives;
 use stormglass_explore::shrink::Effort;
 use stormglass_explore::survey::is_experiment;
 use stormglass_explore::sweep::ABORT;
 use stormglass_explore::{Case, with_timeline};
-use stormglass_logging::Directives;
 use stormglass_plan::scenario::Scenario;
 use stormglass_report::resilience::Surveyed;
 use stormglass_report::sweeps::{ReportedFailure, ScenarioResult};
 use stormglass_report::{Failure, failure_page};
+use stormglass_runner::invocation::failures_folder;
 
 use super::result::{FirstFailure, SweepResult};
 use crate::app::App;
@@ -143,7 +143,7 @@ impl FailurePages<'_> {
     }
 
     fn case(&self, result: &SweepResult, scenario: &Scenario) -> Option<Case> {
-        let shared = result.case.as_ref().and_then(|case| case.shared());
+        let shared = result.case.as_ref().and_then(stormglass_explore::Case::shared);
         let case = shared.or_else(|| self.app.registry.get(&scenario.system)?.case(scenario).ok())?;
         Some(match self.log {
             Some(filter) => case.logging(filter),

@@ -7,7 +7,7 @@ use std::time::Duration;
 use stormglass_core::sorted::SortedMap;
 use stormglass_plan::scenario::Scenario;
 use stormglass_report::claims::NO_REQUEST;
-use stormglass_report::table::long_time;
+use stormglass_report::results::long_time;
 use stormglass_report::{Outcome, results_table};
 
 use super::failures::FailurePages;

@@ -6,12 +6,12 @@ use std::sync::atomic::Ordering;
 use std::sync::mpsc::{self, RecvTimeoutError};
 use std::{panic, thread};
 
-use stormglass_console::output::announce;
 use stormglass_explore::Case;
 use stormglass_explore::survey::run_survey;
 use stormglass_plan::problem::Problem;
 use stormglass_report::Tally;
 use stormglass_report::resilience::Resilience;
+use stormglass_runner::output::announce;
 
 use super::patience;
 use crate::progress::{self, Progress};

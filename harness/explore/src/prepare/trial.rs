@@ -3,11 +3,11 @@
 use std::borrow::Cow;
 use std::sync::{Arc, Mutex};
 
+#[cfg(feature = "command")]
+use crate::logging::Directives;
 use stormglass_core::random::Seed;
 use stormglass_core::sorted::SortedSet;
 use stormglass_kernel::Kernel;
-#[cfg(feature = "command")]
-use stormglass_logging::Directives;
 use stormglass_plan::engine::Engine as _;
 use stormglass_plan::hazard::Hazard;
 use stormglass_plan::plan::Plan;

@@ -9,16 +9,16 @@ use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::Duration;
 
 use serde::de::DeserializeOwned;
-use stormglass_console::plain_test::scenario_name;
-use stormglass_console::test_sweep::warn_about;
+use stormglass_check::linearizability::{Model, linearizable};
 use stormglass_core::history::{History, Outcome};
 use stormglass_core::verdict::Verdict;
-use stormglass_linearizability::{Model, linearizable};
 use stormglass_plan::kind::Kind;
 use stormglass_plan::nemesis::{Nemesis, Profile};
 use stormglass_plan::scenario::{Expect, KnownFailure, Scenario};
 use stormglass_plan::script;
 use stormglass_plan::workload::{Operations, Workload};
+use stormglass_runner::plain_test::scenario_name;
+use stormglass_runner::test_sweep::warn_about;
 use stormglass_sim::sim::{Round, Value};
 
 use super::script::virtual_time;

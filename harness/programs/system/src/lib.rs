@@ -81,6 +81,9 @@ mod system;
 #[path = "unsupported.rs"]
 mod system;
 mod ending;
+#[cfg(all(target_os = "linux", target_arch = "x86_64"))]
+#[doc(hidden)]
+pub mod probes;
 mod requirement;
 
 #[doc(hidden)]

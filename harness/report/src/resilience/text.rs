@@ -1,7 +1,7 @@
 //! The resilience report for the terminal.
 
+use crate::table::aligned;
 use stormglass_explore::resilience::{Edge, ServiceFault};
-use stormglass_story::table::aligned;
 
 use super::{Cell, Row, Surveyed, TEST_HEADINGS};
 use crate::table::filled_columns;

@@ -1,12 +1,12 @@
 //! The summaries in fleets and hunts up to b1654621. They have all their counts among the figures, under names of fixed forms.
 
+use crate::code::Visits;
 use serde::Deserialize;
 use serde_json::{Map, Value, json};
 use stormglass_core::evidence::{Evidence, Finding};
 use stormglass_core::reach::Reachable;
 use stormglass_plan::effect::Effect;
 use stormglass_plan::kind::Kind;
-use stormglass_story::code::Visits;
 
 use super::Summary;
 use crate::figures::Statistics;

@@ -2,13 +2,13 @@
 
 use std::collections::BTreeMap;
 
+use crate::claims::Claims;
+use crate::totals::BeyondGroup;
 use serde::Serialize;
 use serde_json::{Value, json};
 use stormglass_plan::effect::Effects;
 use stormglass_plan::kind::Kind;
 use stormglass_plan::script;
-use stormglass_story::claims::Claims;
-use stormglass_story::totals::BeyondGroup;
 
 use super::{ReportedFailure, ScenarioResult};
 use crate::coverage::Checked;

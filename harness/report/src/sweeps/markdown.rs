@@ -2,7 +2,7 @@
 
 use super::ScenarioResult;
 use crate::resilience::{Surveyed, fenced, inline};
-use crate::table;
+use crate::results;
 
 /// `surveys` has an entry for each of the first results.
 #[must_use]
@@ -10,7 +10,7 @@ pub fn markdown(results: &[ScenarioResult<'_>], surveys: &[Option<Surveyed<'_>>]
     let mut text = String::new();
     for (index, result) in results.iter().enumerate() {
         let (name, outcome) =
-            (format!("`{}`", result.scenario.name), table::result(result.scenario, result.tally));
+            (format!("`{}`", result.scenario.name), results::result(result.scenario, result.tally));
         text.extend(["## ", &inline(&name), ": ", &inline(&outcome), "\n\n"]);
         text.extend(result.omissions().iter().map(|(_, why)| format!("{}\n\n", inline(why))));
         text.extend(result.failures.iter().map(|failure| fenced(&failure.page) + "\n"));

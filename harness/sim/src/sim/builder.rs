@@ -5,16 +5,16 @@ use std::iter::repeat_n;
 use std::sync::Arc;
 
 use stormglass_async::race;
-use stormglass_console::plain_test::{as_invalid, scenario_name};
-use stormglass_console::test_sweep::warn_about;
+use stormglass_check::linearizability::{Model, linearizable};
 use stormglass_core::prelude::*;
 use stormglass_core::real::Real;
 use stormglass_explore::Report;
-use stormglass_linearizability::{Model, linearizable};
 use stormglass_plan::kind::Kind;
 use stormglass_plan::nemesis::{Nemesis, Profile};
 use stormglass_plan::scenario::{Expect, Phases, Scenario};
 use stormglass_plan::workload::{Operations, Workload};
+use stormglass_runner::plain_test::{as_invalid, scenario_name};
+use stormglass_runner::test_sweep::warn_about;
 use stormglass_subject::judge::Judge;
 
 use super::answers::{Answers, CHECK as KEEPS_ANSWERING};

@@ -1,10 +1,10 @@
 //! Tests without the command line.
 
-use stormglass_console::plain_test::Execute;
-use stormglass_console::test_sweep::{Found, TestSweep};
 use stormglass_plan::scenario::Scenario;
+use stormglass_runner::plain_test::Execute;
+use stormglass_runner::test_sweep::{Found, TestSweep};
 
-pub(super) const EXECUTE: Execute = stormglass_console::plain_test::execute_basic;
+pub(super) const EXECUTE: Execute = stormglass_runner::plain_test::execute_basic;
 
 pub(super) fn judge(sweep: TestSweep<'_>, scenario: &Scenario) -> Result<Option<Found>, String> {
     if scenario.alerts.is_some() {

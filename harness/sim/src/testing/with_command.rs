@@ -2,11 +2,11 @@
 
 use std::path::Path;
 
-use stormglass_alerts::AlertCheck;
 use stormglass_cli::plain_test::{self, unchecked_alerts};
-use stormglass_console::plain_test::Execute;
-use stormglass_console::test_sweep::{Found, TestSweep};
 use stormglass_plan::scenario::Scenario;
+use stormglass_runner::alerts::AlertCheck;
+use stormglass_runner::plain_test::Execute;
+use stormglass_runner::test_sweep::{Found, TestSweep};
 
 pub(super) const EXECUTE: Execute = plain_test::execute;
 

@@ -1,13 +1,13 @@
 //! The pages of a run with an unexpected result.
 
-use stormglass_console::invocation::{Caller, failures_folder, of_test, of_tested_package, quoted};
-use stormglass_console::minimizing::{Minimizer, shrink_options};
-use stormglass_console::single_run::SingleRun;
-use stormglass_console::test_sweep::Found;
 use stormglass_explore::shrink::Effort;
 use stormglass_explore::{Registry, Report};
 use stormglass_plan::scenario::Scenario;
 use stormglass_report::{Failure, failure_page};
+use stormglass_runner::invocation::{Caller, failures_folder, of_test, of_tested_package, quoted};
+use stormglass_runner::minimizing::{Minimizer, shrink_options};
+use stormglass_runner::single_run::SingleRun;
+use stormglass_runner::test_sweep::Found;
 
 /// The page of the original run. `minimized_in` is the place where the minimized run is shown, if there is one.
 pub(super) fn page(Found { scenario, report, seeds }: &Found, minimized_in: Option<&str>) -> String {

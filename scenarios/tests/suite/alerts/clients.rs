@@ -51,7 +51,7 @@ fn counters_and_histograms_agree_with_the_plan_and_the_measures() {
 
     for (name, share) in [("p50", 0.5), ("p99", 0.99)] {
         let percentile = report.common_figures.iter().find(|figure| figure.name == name).unwrap().value;
-        for bound in stormglass_alerts::MetricInfo::buckets() {
+        for bound in stormglass_runner::alerts::MetricInfo::buckets() {
             let is_reached = total(&format!("le=\"{bound}\"")) as f64 >= share * whole.served as f64;
             assert_eq!(is_reached, percentile <= bound.parse().unwrap(), "{name} and {bound}");
         }

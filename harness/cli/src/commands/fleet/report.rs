@@ -3,13 +3,13 @@
 use std::io::Write;
 use std::path::PathBuf;
 
+use crate::fleet::{Folder, Status, SweepRequest};
 use clap::Args;
-use stormglass_console::single_run::diagnosed;
 use stormglass_core::random::Seed;
 use stormglass_core::verdict::Violation;
 use stormglass_files::variables::concealed;
-use stormglass_fleet::{Folder, Status, SweepRequest};
 use stormglass_plan::scenario::Scenario;
+use stormglass_runner::single_run::diagnosed;
 
 use crate::app::App;
 use crate::args::cores;

@@ -5,11 +5,11 @@ use std::num::NonZero;
 use std::ops::Range;
 use std::path::PathBuf;
 
+use crate::fleet::schedulers::{self, kubernetes, slurm};
+use crate::fleet::{Folder, Status, SweepRequest, Workers, planning, supervisor};
 use clap::builder::NonEmptyStringValueParser;
 use clap::{Args, ValueEnum};
-use stormglass_alerts::needs_promtool;
-use stormglass_fleet::schedulers::{self, kubernetes, slurm};
-use stormglass_fleet::{Folder, Status, SweepRequest, Workers, planning, supervisor};
+use stormglass_runner::alerts::needs_promtool;
 
 use crate::app::App;
 use crate::args::seeds;

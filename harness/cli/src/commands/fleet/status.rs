@@ -3,8 +3,8 @@
 use std::io::Write;
 use std::path::PathBuf;
 
+use crate::fleet::{Folder, metrics};
 use clap::Args;
-use stormglass_fleet::{Folder, metrics};
 
 use crate::exit::{ExitStatus, UsageError};
 use crate::output::{notice, print};
@@ -29,7 +29,7 @@ pub(crate) struct Status {
 impl Status {
     pub(crate) fn execute(&self, out: &mut dyn Write) -> Result<ExitStatus, UsageError> {
         let folder = Folder::open(&self.sweep)?;
-        let status = stormglass_fleet::Status::read(&folder)?;
+        let status = crate::fleet::Status::read(&folder)?;
         let text = if self.metrics { metrics::text(&status) } else { status.page() };
         print(out, text.trim_end())?;
         if !self.metrics && !folder.is_of_this_build()? {

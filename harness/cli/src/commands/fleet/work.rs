@@ -6,10 +6,10 @@ use std::path::PathBuf;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 
+use crate::fleet::schedulers::slurm;
+use crate::fleet::{Folder, Task, Workers, supervisor, worker};
 use clap::Args;
 use stormglass_explore::watchdog;
-use stormglass_fleet::schedulers::slurm;
-use stormglass_fleet::{Folder, Task, Workers, supervisor, worker};
 
 use crate::app::App;
 use crate::args::seeds;

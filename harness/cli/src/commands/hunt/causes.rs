@@ -11,8 +11,6 @@ use std::path::Path;
 use std::sync::atomic::{AtomicBool, Ordering};
 
 use serde::{Deserialize, Serialize};
-use stormglass_console::minimizing::check_to_minimize;
-use stormglass_console::single_run::SingleRun;
 use stormglass_core::random::Seed;
 use stormglass_core::verdict::Verdict;
 use stormglass_explore::identity::Identity;
@@ -24,6 +22,8 @@ use stormglass_plan::hazard::Hazard;
 use stormglass_plan::kind::{Family, Kind};
 use stormglass_plan::scenario::Expect;
 use stormglass_report::{Failure, failure_page};
+use stormglass_runner::minimizing::check_to_minimize;
+use stormglass_runner::single_run::SingleRun;
 
 use crate::app::App;
 use crate::exit::UsageError;

@@ -6,7 +6,6 @@ use std::io::ErrorKind;
 use std::path::{Path, PathBuf};
 
 use serde::{Deserialize, Serialize};
-use stormglass_console::invocation::failures_folder;
 use stormglass_core::random::{Seed, mix};
 use stormglass_explore::Case;
 use stormglass_explore::real_files::RealFiles;
@@ -15,6 +14,7 @@ use stormglass_files::variables;
 use stormglass_plan::scenario::Scenario;
 use stormglass_plan::secrets;
 use stormglass_report::{Summary, Tally};
+use stormglass_runner::invocation::failures_folder;
 
 use super::causes::{Cause, Find};
 use crate::exit::UsageError;

@@ -1,11 +1,11 @@
 //! `list metrics`. Nodes do not declare their metrics, so this runs one seed and scrapes them.
 
-use stormglass_alerts::MetricInfo;
 use stormglass_core::random::Seed;
 use stormglass_explore::{Case, Subject, audited};
 use stormglass_files::Source;
 use stormglass_plan::problem::Problem;
 use stormglass_report::columns;
+use stormglass_runner::alerts::MetricInfo;
 
 use crate::app::App;
 use crate::exit::UsageError;

@@ -4,9 +4,9 @@ use std::io::Write;
 use std::path::PathBuf;
 
 use clap::Args;
-use stormglass_console::single_run::SingleRun;
 use stormglass_core::id::Address;
 use stormglass_core::time::Duration;
+use stormglass_runner::single_run::SingleRun;
 
 use crate::exit::{ExitStatus, UsageError};
 

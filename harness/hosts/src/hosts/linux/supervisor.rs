@@ -3,11 +3,11 @@
 use std::sync::atomic::Ordering;
 use std::{env, io, thread};
 
-use stormglass_console::test_sweep::warn_about;
 use stormglass_plan::scenario::Scenario;
 use stormglass_plan::workload::Workload;
 use stormglass_programs::Requirement;
 use stormglass_programs::closures::{TEST_PROGRAM, TestCode, packages_in, subject_of_test};
+use stormglass_runner::test_sweep::warn_about;
 use stormglass_sim::{Registry, testing};
 use toml::{Table, Value};
 

@@ -9,6 +9,8 @@ mod client_programs;
 mod exchanges;
 mod mistakes;
 mod nodes;
+#[cfg(feature = "databases")]
+mod probes;
 mod progress;
 mod reports;
 mod scripts;

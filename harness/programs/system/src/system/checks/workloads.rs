@@ -9,6 +9,10 @@ mod weights;
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use stormglass_check::histories::counter::counter_bounds;
+use stormglass_check::histories::final_sums::final_sums;
+use stormglass_check::histories::locks::{Holding, fenced_resource, fencing_tokens, mutex};
+use stormglass_check::isolation::isolated;
 use stormglass_core::check_facts::{Assertions, CheckFacts};
 use stormglass_core::history::{History, OperationId};
 use stormglass_core::op::counter::{CounterOp, CounterRet};
@@ -17,10 +21,6 @@ use stormglass_core::op::lock::{LockOp, LockRet};
 use stormglass_core::op::txn::{ListOp, ListReads, ListTxn, RegisterOp, RegisterReads, RegisterTxn, Txn};
 use stormglass_core::time::Time;
 use stormglass_core::verdict::Verdict;
-use stormglass_isolation::isolated;
-use stormglass_judges::counter::counter_bounds;
-use stormglass_judges::final_sums::final_sums;
-use stormglass_judges::locks::{Holding, fenced_resource, fencing_tokens, mutex};
 use stormglass_subject::system_under_test::is_linearizable;
 use stormglass_subject::{EVERY_KIND, Judgement, SystemUnderTest, WholeRun, linearizable_kv_losses};
 

@@ -14,10 +14,10 @@ mod visits;
 
 use std::net::SocketAddrV4;
 
+use crate::probes::{Reply, Session, Task};
 use stormglass_core::history::Outcome;
 use stormglass_core::time::{Duration, Time};
 use stormglass_linux::net::Network;
-use stormglass_probes::{Reply, Session, Task};
 
 use super::Stimulus;
 pub(crate) use super::http_answer::Answer as HttpAnswer;

@@ -2,10 +2,10 @@
 
 use std::collections::BTreeMap;
 
+use stormglass_check::isolation::Level;
 use stormglass_core::id::NodeId;
 use stormglass_core::time::Duration;
 use stormglass_files::programs::{Program, Settings};
-use stormglass_isolation::Level;
 use stormglass_plan::problem::{Part, Problem};
 
 use super::group::has_assertions;

@@ -1,9 +1,9 @@
 //! The table `[stack]`, and what its rehearsal has found.
 
+use crate::probes::{KINDS, Kind};
 use stormglass_files::programs::rehearsed::{Rehearsed, Visit};
 use stormglass_files::programs::{Settings, Stack, UserRequest};
 use stormglass_plan::problem::Problem;
-use stormglass_probes::{KINDS, Kind};
 
 /// The kind of a service that gets no markers.
 pub(crate) const NO_DATABASE: &str = "none";

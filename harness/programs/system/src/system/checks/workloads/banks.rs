@@ -2,11 +2,11 @@
 
 use std::collections::BTreeMap;
 
+use stormglass_check::histories::bank::{BankRules, bank};
 use stormglass_core::coverage::Coverage;
 use stormglass_core::history::Outcome;
 use stormglass_core::op::bank::{BankOp, BankRet};
 use stormglass_core::verdict::Verdict;
-use stormglass_judges::bank::{BankRules, bank};
 use stormglass_subject::{Judgement, WholeRun};
 
 use super::histories::{AnyHistory, successes, typed, violated_by};

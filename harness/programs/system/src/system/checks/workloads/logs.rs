@@ -2,11 +2,11 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use stormglass_check::histories::logs::consistent_logs;
 use stormglass_core::coverage::Coverage;
 use stormglass_core::history::{OperationId, Outcome};
 use stormglass_core::op::log::{LogOp, LogRet};
 use stormglass_core::verdict::Verdict;
-use stormglass_judges::logs::consistent_logs;
 use stormglass_subject::{Judgement, WholeRun};
 
 use super::histories::{AnyHistory, successes, typed, violated_by};

@@ -2,12 +2,12 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use stormglass_check::histories::sets::{SetGuarantee, set, set_full};
 use stormglass_core::history::{self, History, Moment, OperationId, Outcome};
 use stormglass_core::op::set::{SetOp, SetRet};
 use stormglass_core::time::Time;
 use stormglass_core::verdict::Verdict;
 use stormglass_core::verdict::ViolationDetails;
-use stormglass_judges::sets::{SetGuarantee, set, set_full};
 use stormglass_subject::{Judgement, WholeRun};
 
 use super::histories::{AnyHistory, CONVERGES, renamed, successes, typed, violated_by};

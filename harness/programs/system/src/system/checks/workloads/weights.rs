@@ -3,11 +3,11 @@
 use std::collections::BTreeMap;
 use std::ops::Range;
 
+use stormglass_check::histories::balance::{Share, distribution};
 use stormglass_core::coverage::Coverage;
 use stormglass_core::id::NodeId;
 use stormglass_core::time::Time;
 use stormglass_core::verdict::Verdict;
-use stormglass_judges::balance::{Share, distribution};
 use stormglass_subject::{Judgement, WholeRun};
 
 use super::histories::renamed;

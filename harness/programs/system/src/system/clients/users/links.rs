@@ -3,9 +3,9 @@
 use std::collections::VecDeque;
 use std::net::SocketAddrV4;
 
+use crate::probes::{Reply, Session, Step, Task};
 use stormglass_core::time::Time;
 use stormglass_linux::net::{Errno, Network, Socket};
-use stormglass_probes::{Reply, Session, Step, Task};
 
 use crate::system::clients::http_answer::{self, Answer};
 

@@ -1,6 +1,6 @@
 //! The credentials with which a probe may be able to log in.
 
-use stormglass_probes::{Container, Kind, Login};
+use crate::probes::{Container, Kind, Login};
 
 use crate::system::host::member::Member;
 

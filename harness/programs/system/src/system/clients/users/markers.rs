@@ -3,10 +3,10 @@
 use std::collections::BTreeSet;
 use std::net::SocketAddrV4;
 
+use crate::probes::{Login, Reply, Task};
 use stormglass_core::time::{Duration, Time};
 use stormglass_explore::resilience::Loss;
 use stormglass_files::programs::rehearsed::Probe;
-use stormglass_probes::{Login, Reply, Task};
 
 use super::links::Conversation;
 use super::logins::logins;

@@ -1,10 +1,10 @@
 //! Recognises databases by the names of their programs, and finds a login with which markers can be written.
 
+use crate::probes::{KINDS, Kind, Login, Reply, Task};
 use stormglass_core::id::NodeId;
 use stormglass_files::programs::rehearsed::{Probe, Rehearsed};
 use stormglass_linux::listeners;
 use stormglass_plan::problem::Problem;
-use stormglass_probes::{KINDS, Kind, Login, Reply, Task};
 
 use super::stage::Stage;
 use crate::system::clients::users::{Errand, WRITTEN, logins};

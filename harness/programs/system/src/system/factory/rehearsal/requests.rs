@@ -51,7 +51,7 @@ pub(super) fn await_entries(stage: &mut Stage<'_>) -> Time {
                 .map(|it| (it.host.listening_ports(), it.is_running()))
                 .unwrap_or_default();
             let listens = entries.iter().any(|it| it.to == entry.to && ports.contains(&it.port));
-            let is_database = stormglass_probes::KINDS.iter().any(|kind| kind.port == entry.port);
+            let is_database = crate::probes::KINDS.iter().any(|kind| kind.port == entry.port);
             let is_starting = match ports.contains(&entry.port) {
                 true => {
                     !is_database

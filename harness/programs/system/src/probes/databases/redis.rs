@@ -1,0 +1,216 @@
+//! Redis and Valkey, with RESP2. Markers are the members of one set.
+
+use std::mem::take;
+
+use super::connection::{self, MARKERS, Protocol, Result, WAIT, malformed, parse_marker};
+use super::{logins, shell};
+use crate::probes::{Container, Kind, Login, Reply, Session, Step, Task};
+
+pub(crate) const KIND: Kind = Kind {
+    name: "redis",
+    title: "Redis",
+    programs: &["redis-server", "valkey-server"],
+    port: 6379,
+    logins,
+    open,
+};
+
+const MAX_LINE: usize = 4096;
+
+/// The most configuration files that are read for one file of the command. Files can include each other.
+const MAX_FILES: usize = 16;
+
+fn logins(container: &Container<'_>) -> Vec<Login> {
+    let login = |password, origin| Login { password: Some(password), origin, ..Login::default() };
+    let words = shell::command_words(container);
+    let mut found = Vec::new();
+    found.extend(password_option(&words).map(|value| login(value, "--requirepass in the command".into())));
+    for (index, word) in words.iter().enumerate() {
+        let follows_server = index > 0 && KIND.programs.iter().any(|name| words[index - 1].ends_with(name));
+        if !word.starts_with('-') && (follows_server || word.ends_with(".conf")) {
+            let password = configured_password(word, container, &mut { MAX_FILES });
+            found.extend(password.map(|value| login(value, format!("requirepass in {word}"))));
+        }
+    }
+    for name in ["REDIS_PASSWORD", "VALKEY_PASSWORD"] {
+        found.extend(logins::from_variables(container, "", name, ""));
+    }
+    for name in ["REDIS_ARGS", "REDIS_EXTRA_FLAGS", "VALKEY_ARGS", "VALKEY_EXTRA_FLAGS"] {
+        let words = container.env.get(name).map(|flags| shell::split(flags, container)).unwrap_or_default();
+        found.extend(password_option(&words).map(|value| login(value, name.into())));
+    }
+    found.extend(logins::from_urls(container, &["redis", "valkey"]));
+    logins::complete(found, |login| {
+        login.user.take_if(|user| user == "default");
+        login.password.take_if(|password| password.is_empty());
+        // Database 0 always exists, and a cluster has no other.
+        login.database = None;
+    })
+}
+
+/// Returns the value of the last `--requirepass`. The server also accepts the option and its value as one word.
+fn password_option(words: &[String]) -> Option<String> {
+    words.iter().enumerate().rev().find_map(|(index, word)| match word.strip_prefix("--requirepass")? {
+        "" => words.get(index + 1).cloned(),
+        value => value.strip_prefix(' ').map(unquote),
+    })
+}
+
+/// Returns the value of the last `requirepass` in a configuration file and in those that it includes.
+fn configured_password(path: &str, container: &Container<'_>, files_left: &mut usize) -> Option<String> {
+    *files_left = files_left.checked_sub(1)?;
+    (container.read)(path)?.lines().rev().find_map(|line| {
+        let (directive, value) = line.trim().split_once([' ', '\t'])?;
+        match directive.to_ascii_lowercase().as_str() {
+            "requirepass" => Some(unquote(value)),
+            "include" => configured_password(&unquote(value), container, files_left),
+            _ => None,
+        }
+    })
+}
+
+/// Removes the quotes around a value of the configuration, and the backslashes that escape characters in it.
+fn unquote(value: &str) -> String {
+    let value = value.trim();
+    let inside = |quote| value.strip_prefix(quote)?.strip_suffix(quote);
+    match (inside('"'), inside('\'')) {
+        (Some(text), _) => {
+            text.split("\\\\").map(|part| part.replace('\\', "")).collect::<Vec<_>>().join("\\")
+        }
+        (_, Some(text)) => text.replace("\\'", "'"),
+        _ => value.into(),
+    }
+}
+
+fn open(login: &Login, _number: u64) -> Box<dyn Session> {
+    connection::open(Redis { login: login.clone(), state: State::Auth, markers: Vec::new() }, login)
+}
+
+#[derive(Clone)]
+struct Redis {
+    login: Login,
+    state: State,
+    markers: Vec<u64>,
+}
+
+/// What the probe waits for.
+#[derive(Clone, Copy, PartialEq)]
+enum State {
+    Auth,
+    /// The reply that ends the task.
+    Acknowledgement,
+    /// The reply to the first `SMEMBERS`.
+    Set,
+    /// The reply to `READONLY`, which lets a replica in a cluster answer for its primary.
+    ReadOnlyMode,
+    /// The reply to the `SMEMBERS` that follows `READONLY`.
+    SetOnReplica,
+    /// This many more members of the set.
+    Members(usize),
+    ReplicationInfo,
+}
+
+impl Protocol for Redis {
+    fn request(&mut self, task: Task) -> Vec<u8> {
+        self.markers.clear();
+        let (state, bytes) = match (task, self.login.user.as_deref(), self.login.password.as_deref()) {
+            (Task::LogIn, None, None) => (State::Acknowledgement, self.greeting()),
+            (Task::LogIn, None, Some(password)) => (State::Auth, encode(&["AUTH", password])),
+            (Task::LogIn, Some(user), password) => {
+                (State::Auth, encode(&["AUTH", user, password.unwrap_or("")]))
+            }
+            // A set needs no creation. This write changes nothing, but replicas and sentinels reject it.
+            (Task::Prepare, ..) => (State::Acknowledgement, encode(&["SREM", MARKERS, "none"])),
+            (Task::Write(marker), ..) => {
+                (State::Acknowledgement, encode(&["SADD", MARKERS, &marker.to_string()]))
+            }
+            (Task::ReadAll, ..) => (State::Set, encode(&["SMEMBERS", MARKERS])),
+        };
+        self.state = state;
+        bytes
+    }
+
+    /// A message is one line, or a bulk string with its header. The elements of an array are separate messages.
+    fn message_len(&self, input: &[u8]) -> Result<Option<usize>> {
+        if input.first().is_some_and(|tag| !b"+-:$*".contains(tag)) {
+            return Err(Reply::Failed("the server does not answer in plain RESP; it may require TLS".into()));
+        }
+        match input.iter().take(MAX_LINE).position(|&byte| byte == b'\n') {
+            Some(end) if input[0] == b'$' => Ok(Some(parse_len(&input[1..end])?.saturating_add(end + 3))),
+            Some(end) => Ok(Some(end + 1)),
+            None if input.len() < MAX_LINE => Ok(None),
+            None => Err(malformed("line")),
+        }
+    }
+
+    fn handle(&mut self, task: Task, message: &[u8]) -> Result<Step> {
+        let text = String::from_utf8_lossy(message.strip_suffix(b"\r\n").ok_or_else(|| malformed("line"))?);
+        let (line, bulk) = text.split_once('\n').unwrap_or((&text, ""));
+        let (state, bytes) = match (self.state, message[0], task) {
+            (State::Set, b'-', _) if line.starts_with("-MOVED ") => {
+                (State::ReadOnlyMode, encode(&["READONLY"]))
+            }
+            // A replica that has not loaded the data of its primary yet answers with an empty set.
+            (State::ReplicationInfo, b'$', _) if bulk.contains("master_link_status:down") => {
+                return Err(Reply::Failed("the replica has no markers, and no link to its primary".into()));
+            }
+            (State::ReplicationInfo, b'$' | b'-', _) => return Ok(Step::Done(Reply::Markers(Vec::new()))),
+            (_, b'-', _) => return Err(self.read_error(task, &line[1..])),
+            (State::Auth, b'+', _) => (State::Acknowledgement, self.greeting()),
+            (State::Acknowledgement, b'+', Task::LogIn)
+            | (State::Acknowledgement, b':', Task::Prepare | Task::Write(_)) => {
+                return Ok(Step::Done(Reply::Ok));
+            }
+            (State::ReadOnlyMode, b'+', _) => (State::SetOnReplica, encode(&["SMEMBERS", MARKERS])),
+            (State::Set | State::SetOnReplica, b'*', _) => match parse_len(&message[1..])? {
+                0 => (State::ReplicationInfo, encode(&["INFO", "replication"])),
+                count => (State::Members(count), Vec::new()),
+            },
+            (State::Members(count), b'$', _) => {
+                self.markers.push(parse_marker(bulk.as_bytes())?);
+                self.state = State::Members(count.saturating_sub(1));
+                return Ok(if count > 1 {
+                    WAIT
+                } else {
+                    Step::Done(Reply::Markers(take(&mut self.markers)))
+                });
+            }
+            _ => return Err(malformed("reply")),
+        };
+        self.state = state;
+        Ok(Step::Send(bytes))
+    }
+}
+
+impl Redis {
+    /// Returns the command that shows that the server answers.
+    fn greeting(&self) -> Vec<u8> {
+        match &self.login.database {
+            Some(database) => encode(&["SELECT", database]),
+            None => encode(&["PING"]),
+        }
+    }
+
+    fn read_error(&self, task: Task, error: &str) -> Reply {
+        // The error for an unknown command repeats the start of its arguments, which can be a part of the password.
+        let text = error.split(", with args beginning with").next().unwrap_or(error).to_owned();
+        match (error.split(' ').next().unwrap_or(""), task) {
+            ("DENIED" | "NOAUTH" | "WRONGPASS" | "NOPERM", _) => Reply::Denied(text),
+            // The server has no password, or it is older than Redis 6. A full server sends `ERR` as well.
+            ("ERR", _) if self.state == State::Auth && !error.contains("max number of clients") => {
+                Reply::Denied(text)
+            }
+            ("READONLY" | "MOVED" | "ASK" | "REDIRECT", Task::Prepare | Task::Write(_)) => Reply::ReadOnly,
+            _ => Reply::Failed(text),
+        }
+    }
+}
+
+fn parse_len(digits: &[u8]) -> Result<usize> {
+    String::from_utf8_lossy(digits).trim_end().parse().map_err(|_| malformed("length"))
+}
+
+fn encode(words: &[&str]) -> Vec<u8> {
+    let strings: String = words.iter().map(|word| format!("${}\r\n{word}\r\n", word.len())).collect();
+    format!("*{}\r\n{strings}", words.len()).into_bytes()
+}

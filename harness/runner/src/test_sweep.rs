@@ -1,0 +1,213 @@
+//! Runs the seeds of a scenario as a test, with the settings of the environment.
+
+use std::env::VarError;
+use std::ops::{ControlFlow, Range};
+
+use stormglass_core::random::Seed;
+use stormglass_core::verdict::Violation;
+use stormglass_explore::shrink::Effort;
+use stormglass_explore::{Case, Registry, Report, Searching, Sweep, with_timeline};
+use stormglass_plan::problem::Problem;
+use stormglass_plan::scenario::{Expect, Scenario};
+use stormglass_report::claims::Claim;
+use stormglass_report::needs::beyond_promise;
+use stormglass_report::result::{Outcome, Tally};
+
+use crate::minimizing::announcement;
+use crate::output::{self, announce, notice};
+use crate::plain_test::{as_invalid, is_invalid};
+use crate::progress::SweepProgress;
+use crate::seeds::seeds;
+
+/// Adds checks to the case of a scenario.
+pub type Extend<'t> = &'t dyn Fn(Case, &Scenario) -> Case;
+
+/// What differs between the kinds of tests.
+#[derive(Clone, Copy)]
+pub struct TestSweep<'t> {
+    /// The systems.
+    pub registry: &'t Registry,
+    /// Adds checks to the case of a scenario, such as those of its alerts.
+    pub extend: Extend<'t>,
+    /// The command that replays a seed of a scenario.
+    pub replay: &'t dyn Fn(&Scenario, &Report) -> String,
+    /// It is called if all runs pass.
+    pub on_pass: fn(&Scenario, &Tally),
+}
+
+/// A run with an unexpected result.
+pub struct Found {
+    /// It lacks the planted bug if the correct version has failed.
+    pub scenario: Scenario,
+    /// With its timeline.
+    pub report: Report,
+    /// The number of seeds that were run.
+    pub seeds: u64,
+}
+
+impl TestSweep<'_> {
+    /// The first run with an unexpected result, which is printed as soon as it is found. A planted bug is only found if the correct version passes the same seeds. Otherwise the
+    /// scenario fails for another reason.
+    ///
+    /// # Errors
+    /// If the scenario or an environment variable is invalid, or the planted bug is not found.
+    pub fn judge(&self, scenario: &Scenario) -> Result<Option<Found>, String> {
+        self.judge_first(scenario, u64::MAX)
+    }
+
+    /// A scenario that must pass ends after `enough` seeds, or later as soon as it is fully checked.
+    ///
+    /// # Errors
+    /// As [`TestSweep::judge`].
+    pub fn judge_first(&self, scenario: &Scenario, enough: u64) -> Result<Option<Found>, String> {
+        effort()?;
+        let range = seeds_to_run(scenario)?;
+        let tally = self.swept(scenario, range.clone(), enough)?;
+        let found = |scenario: &Scenario, report: Option<&Report>, seeds: u64| {
+            let report = report.expect("an outcome that is not ok has its report").clone();
+            if report.verdict.violation().is_some() {
+                let text = announcement(&scenario.name, &report, &(self.replay)(scenario, &report));
+                announce(&if is_invalid(&report.verdict) { as_invalid(&text) } else { text });
+            }
+            let case = self.registry.get(&scenario.system).and_then(|subject| subject.case(scenario).ok());
+            let report = case.map_or_else(|| report.clone(), |case| with_timeline(&case, report.clone()));
+            Ok(Some(Found { scenario: scenario.clone(), report, seeds }))
+        };
+        for group in beyond_promise(&tally.totals) {
+            let first = Report::without_result(group.first.seed, Violation::new(&group.first.check, ""));
+            notice(&group.page(
+                &scenario.name,
+                &format!("remove `promises`, and run {}", (self.replay)(scenario, &first)),
+            ));
+        }
+        match tally.outcome(scenario) {
+            Outcome::Ok => {
+                (self.on_pass)(scenario, &tally);
+                let mut warnings = tally.checked().warnings();
+                let claims = tally.claims(scenario);
+                let omissions = claims.omissions().map(Claim::sentence).filter(|it| !warnings.contains(it));
+                warnings.splice(..0, Vec::from_iter(omissions));
+                warn_about(scenario, &warnings);
+                Ok(None)
+            }
+            Outcome::Unknown if tally.first_unknown.is_none() => {
+                Err(format!("{}: {}", scenario.name, tally.missing(scenario).unwrap_or_default()))
+            }
+            Outcome::Violated => found(scenario, tally.first_violation(), range.end - range.start),
+            Outcome::Unknown => found(scenario, tally.first_unknown.as_ref(), range.end - range.start),
+            Outcome::NotFound => Err(not_found(scenario, &tally)),
+            Outcome::Found
+                if scenario.expect == Expect::Violated
+                    && tally.found.as_ref().is_some_and(|it| is_invalid(&it.verdict)) =>
+            {
+                found(scenario, tally.found.as_ref(), tally.runs)
+            }
+            // The scenario is outside of what the system promises.
+            Outcome::Found if scenario.bug.is_none() => {
+                // Any panic counts, also one of a mistake in the test.
+                let found = tally.found.iter().filter_map(|report| report.verdict.violation());
+                for panic in found.filter(|violation| violation.check == "panic") {
+                    notice(&format!("note: {}: as expected, {}", scenario.name, panic.summary));
+                }
+                Ok(None)
+            }
+            Outcome::Found => {
+                let correct = Scenario { bug: None, expect: Expect::Ok, ..scenario.clone() };
+                let tally = self.swept(&correct, range.start..range.start + tally.runs, u64::MAX)?;
+                match tally.outcome(&correct) {
+                    Outcome::Violated => found(&correct, tally.first_violation(), tally.runs),
+                    _ => Ok(None),
+                }
+            }
+        }
+    }
+
+    /// Runs the seeds until the result is certain.
+    fn swept(&self, scenario: &Scenario, seeds: Range<u64>, enough: u64) -> Result<Tally, String> {
+        let subject = self.registry.get(&scenario.system);
+        let subject = subject.ok_or_else(|| format!("no system `{}` is registered", scenario.system))?;
+        let wrong = |problem: Problem| format!("scenario `{}`: {problem}", scenario.name);
+        let case = (self.extend)(subject.case(scenario).map_err(wrong)?, scenario);
+        let is_named = variable("STORMGLASS_SEED")?.or(variable("STORMGLASS_SEEDS")?).is_some();
+        let case = case
+            .searching(Seed(seeds.start), if is_named { Searching::Never } else { Searching::ForPrograms });
+        let (mut tally, mut progress) = (Tally::default(), SweepProgress::new(seeds.end - seeds.start));
+        let is_over = |tally: &Tally| tally.settled() || (scenario.expect.is_ok() && tally.violated > 0);
+        let enough = if scenario.expect.is_ok() { enough } else { u64::MAX };
+        let end = seeds.end.min(seeds.start.saturating_add(enough));
+        if scenario.expect.is_ok() && end == seeds.end {
+            progress.estimate(&Sweep { seeds: seeds.clone(), jobs: 1 }, case.is_costly());
+        }
+        // A sweep runs ahead of its reports, so each further seed has its own.
+        for seeds in std::iter::once(seeds.start..end).chain((end..seeds.end).map(|seed| seed..seed + 1)) {
+            // Tests run in parallel, so each uses one core.
+            let swept = Sweep { seeds, jobs: 1 }.run(&case, |report| {
+                tally.add(report, &scenario.expect);
+                progress.show(&scenario.name, &tally);
+                if is_over(&tally) { ControlFlow::Break(()) } else { ControlFlow::Continue(()) }
+            });
+            swept.map_err(wrong)?;
+            if is_over(&tally) || !tally.claims(scenario).lacks_evidence() {
+                break;
+            }
+        }
+        warn_about(scenario, &case.remarks());
+        Ok(tally)
+    }
+}
+
+/// The message for a sweep that lacks the expected violation. It names the first other one.
+fn not_found(scenario: &Scenario, tally: &Tally) -> String {
+    let missing = match (&scenario.bug, &scenario.expect) {
+        (Some(bug), _) => format!("the planted bug `{bug}` was not found"),
+        (None, Expect::ViolatedBy(checks)) => format!("no run violated `{}`", checks.join("` or `")),
+        (None, _) => "there was no violation, where one was expected,".to_owned(),
+    };
+    let other = tally.first_violation().and_then(|report| {
+        let violation = report.verdict.violation()?;
+        Some(format!("; seed {} violated `{}`: {}", report.seed, violation.check, violation.summary))
+    });
+    format!("{}: {missing} in {} seeds{}", scenario.name, tally.runs, other.unwrap_or_default())
+}
+
+/// Unlike `eprintln!`, this is visible although the test passes.
+pub fn warn_about(scenario: &Scenario, warnings: &[String]) {
+    output::warn_about(&scenario.name, warnings);
+}
+
+/// The seeds to run, from the environment or the scenario.
+///
+/// # Errors
+/// If a variable is invalid.
+pub fn seeds_to_run(scenario: &Scenario) -> Result<Range<u64>, String> {
+    if let Some(text) = variable("STORMGLASS_SEED")? {
+        return seeds(&format!("{text}..={text}")).map_err(|error| format!("STORMGLASS_SEED: {error}"));
+    }
+    match variable("STORMGLASS_SEEDS")? {
+        Some(text) => seeds(&text).map_err(|error| format!("STORMGLASS_SEEDS: {error}")),
+        None => Ok(scenario.seed_range()),
+    }
+}
+
+/// How much work goes into minimizing, from the environment or the default.
+///
+/// # Errors
+/// If the variable is invalid.
+pub fn effort() -> Result<Effort, String> {
+    let text = variable("STORMGLASS_EFFORT")?;
+    let effort =
+        text.map(|text| text.parse::<Effort>().map_err(|error| format!("STORMGLASS_EFFORT: {error}")));
+    effort.unwrap_or(Ok(Effort::DEFAULT))
+}
+
+/// The value of an environment variable, if it is set.
+///
+/// # Errors
+/// If it is not Unicode.
+pub fn variable(name: &str) -> Result<Option<String>, String> {
+    match std::env::var(name) {
+        Ok(text) => Ok(Some(text)),
+        Err(VarError::NotPresent) => Ok(None),
+        Err(error) => Err(format!("{name}: {error}")),
+    }
+}
