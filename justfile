@@ -42,16 +42,16 @@ test *arguments:
 [group('everyday')]
 lint:
     .ci/tools python
-    shellcheck -x .ci/run .ci/nightly .ci/tools .ci/unpack-debs .ci/install-test .ci/try-compose .ci/cache .ci/dist/build .ci/dist/test harness/cli/tests/slurm.sh harness/cli/tests/slurm/*.sh systems-under-test/servers/*/*.sh systems-under-test/orders/*.sh harness/programs/system/tests/repeat.sh harness/engines/mini-redis/run
+    shellcheck -x .ci/run .ci/nightly .ci/tools .ci/unpack-debs .ci/install-test .ci/try-compose .ci/cache .ci/dist/build .ci/dist/test harness/commands/cli/tests/slurm.sh harness/commands/cli/tests/slurm/*.sh systems-under-test/servers/*/*.sh systems-under-test/orders/*.sh harness/programs/system/tests/repeat.sh harness/engines/mini-redis/run
     ruff format --no-cache --check {{scripts}}
-    ruff check --config .ci/ruff.toml --no-cache {{scripts}} harness/python harness/cli/tests/slurm harness/programs systems-under-test/servers systems-under-test/shop systems-under-test/outages systems-under-test/orders snapshots/inputs/networks snapshots/inputs/stack scenarios/tests scenarios/benches
+    ruff check --config .ci/ruff.toml --no-cache {{scripts}} harness/python harness/commands/cli/tests/slurm harness/programs systems-under-test/servers systems-under-test/shop systems-under-test/outages systems-under-test/orders snapshots/inputs/networks snapshots/inputs/stack scenarios/tests scenarios/benches
     mypy --strict --cache-dir target/mypy {{scripts}}
     ruff format --config .ci/ruff.toml --no-cache --check harness/python
     mypy --strict --cache-dir target/mypy --python-version 3.10 harness/python
     mypy --strict --cache-dir target/mypy --python-version 3.11 harness/programs/system/benches scenarios/benches
     for file in systems-under-test/servers/*/*.py systems-under-test/shop/*.py systems-under-test/outages/*/*.py systems-under-test/orders/layout.py; do mypy --strict --cache-dir target/mypy --python-version 3.11 --ignore-missing-imports $file || exit; done
     cargo fmt --all --check
-    rustfmt --check --edition 2024 harness/plan/src/fault/*.rs harness/hosts/src/hosts/unsupported.rs harness/hosts/outside/tests/*.rs harness/hosts/outside/tests/*/*.rs
+    rustfmt --check --edition 2024 harness/simulation/plan/src/fault/*.rs harness/hosts/src/hosts/unsupported.rs harness/hosts/outside/tests/*.rs harness/hosts/outside/tests/*/*.rs
     cargo clippy --workspace --all-targets --features stormglass-pairs/pairs,stormglass-book/templates -- -D warnings
     cargo clippy -p stormglass-sim -- -D warnings
     cargo clippy -p stormglass-programs --no-default-features -- -D warnings
@@ -235,13 +235,13 @@ page-test *arguments:
     "${CARGO_TARGET_DIR:-target}/debug/examples/pages" target/pages
     cargo run -q -- replay deployment/burn-rate --seed 1 --format html --output target/pages/drill.html
     cargo run -q -- replay raft/bug-read-local-leader --seed 135 --shrink --format html --output target/pages/minimized.html || test $? = 1
-    cd harness/report/browser && PLAYWRIGHT_SKIP_BROWSER_DOWNLOAD=1 npm ci --silent --no-audit --no-fund && CHROMIUM="$(command -v "${CHROMIUM:-chromium}")" PAGES="$PWD/../../../target/pages" npx playwright test {{arguments}}
+    cd harness/commands/report/browser && PLAYWRIGHT_SKIP_BROWSER_DOWNLOAD=1 npm ci --silent --no-audit --no-fund && CHROMIUM="$(command -v "${CHROMIUM:-chromium}")" PAGES="$PWD/../../../target/pages" npx playwright test {{arguments}}
 
 # Runs a sweep on a real Slurm cluster of two nodes on this machine, one of which dies. Unpacks Slurm under target.
 [group('test')]
 fleet-slurm:
     cargo build
-    harness/cli/tests/slurm.sh target/debug/stormglass
+    harness/commands/cli/tests/slurm.sh target/debug/stormglass
 
 # Generates, builds and tests the crates of `init`, and follows the tutorial: `just flavours async tutorial`.
 [group('test')]
@@ -254,7 +254,7 @@ flavours *parts:
 schema-check:
     .ci/tools python
     tombi lint --offline --quiet --error-on-warnings scenarios/*/*.toml systems-under-test/servers/*/*.toml harness/engines/scenarios/*/*.toml systems-under-test/published/openraft/scenarios/*/*.toml
-    for wrong in harness/files/tests/wrong_scenarios/*.toml; do if tombi lint --offline --quiet $wrong >/dev/null 2>&1; then echo "$wrong is accepted"; exit 1; fi; done
+    for wrong in harness/simulation/files/tests/wrong_scenarios/*.toml; do if tombi lint --offline --quiet $wrong >/dev/null 2>&1; then echo "$wrong is accepted"; exit 1; fi; done
 
 # Checks the figures and verdicts of random drills. Two processes share the seeds.
 [group('test')]
@@ -281,7 +281,7 @@ check-corpora folder:
 # Fuzzes each parser of histories for this many seconds (needs a nightly compiler and cargo-fuzz).
 [group('test')]
 fuzz seconds="60":
-    cd harness/formats && for target in edn json etcd-log; do mkdir -p fuzz/corpus/$target && cargo +nightly fuzz run $target fuzz/corpus/$target fuzz/seeds/$target -- -max_total_time={{seconds}} || exit 1; done
+    cd harness/foundation/formats && for target in edn json etcd-log; do mkdir -p fuzz/corpus/$target && cargo +nightly fuzz run $target fuzz/corpus/$target fuzz/seeds/$target -- -max_total_time={{seconds}} || exit 1; done
 
 # Fuzzes the parsers on any compiler, without coverage: this many mutations of each seed file.
 [group('test')]
@@ -477,7 +477,7 @@ build-times *folder:
 [group('measure')]
 million *arguments:
     cargo build --release
-    -command time -f 'peak %M KiB, %e s' target/release/stormglass --folder harness/explore/benches/million blame raft/million --seed 0 {{arguments}}
+    -command time -f 'peak %M KiB, %e s' target/release/stormglass --folder harness/simulation/explore/benches/million blame raft/million --seed 0 {{arguments}}
 
 # Runs 1,000 servers and 50 balancers for ten virtual seconds at 10,000 requests per second. Fails if a virtual second takes more than ten CPU seconds.
 [group('measure')]
@@ -494,7 +494,7 @@ thousand-servers profile="release":
 [group('measure')]
 fleet-limits:
     cargo build --release
-    harness/cli/tests/limits.sh target/release/stormglass
+    harness/commands/cli/tests/limits.sh target/release/stormglass
 
 # Counts the lines of code of each protocol and state machine.
 [group('measure')]

@@ -15,7 +15,7 @@ def cargo(*arguments: str) -> str:
 def main() -> None:
     tree = cargo("tree", "-p", "stormglass-scenarios", "--edges=normal,no-proc-macro", "--prefix=none", "--target", TARGET)
     linked = {tuple(line.split()[:2]) for line in tree.splitlines()}
-    users = {(ROOT / "harness/report/vendor/uplot/LICENSE").read_text("utf-8"): ["uPlot"]}
+    users = {(ROOT / "harness/commands/report/vendor/uplot/LICENSE").read_text("utf-8"): ["uPlot"]}
     for package in json.loads(cargo("metadata", "--format-version=1", "--filter-platform", TARGET))["packages"]:
         if not package["source"] or (package["name"], f"v{package['version']}") not in linked:
             continue

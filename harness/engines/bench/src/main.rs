@@ -14,11 +14,11 @@
     reason = "a benchmark reads real clocks, prints, and shares files with another benchmark"
 )]
 
-#[path = "../../../kernel/benches/kernel/gossip.rs"]
+#[path = "../../../simulation/kernel/benches/kernel/gossip.rs"]
 mod gossip;
-#[path = "../../../kernel/benches/kernel/measure.rs"]
+#[path = "../../../simulation/kernel/benches/kernel/measure.rs"]
 mod measure;
-#[path = "../../../kernel/benches/kernel/raft.rs"]
+#[path = "../../../simulation/kernel/benches/kernel/raft.rs"]
 mod raft;
 
 use std::sync::Arc;

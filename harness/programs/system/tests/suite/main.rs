@@ -14,7 +14,7 @@ mod probes;
 mod progress;
 mod reports;
 mod scripts;
-#[path = "../../../../explore/tests/suite/imports.rs"]
+#[path = "../../../../simulation/explore/tests/suite/imports.rs"]
 mod imports;
 mod structure;
 mod supervision;
