@@ -21,13 +21,13 @@ use std::process::ExitCode;
 use std::sync::Arc;
 
 use libtest_mimic::{Arguments, Failed, FormatSetting, Trial};
-use stormglass_cli::invocation::{TEST_ARGUMENTS, of_test, of_tested_package};
 use stormglass_cli::plain_test::{execute_in_test, judge_first, unchecked_alerts, warn_about_unused_plans};
 use stormglass_cli::{App, Library};
 use stormglass_explore::Registry;
 use stormglass_plan::scenario::Scenario;
 use stormglass_runner::alerts::needs_promtool;
 use stormglass_runner::exit::INVALID_INPUT;
+use stormglass_runner::invocation::{TEST_ARGUMENTS, of_test, of_tested_package};
 use stormglass_runner::output::notice;
 use stormglass_runner::plan_file;
 use stormglass_runner::test_sweep::{TestSweep, effort};

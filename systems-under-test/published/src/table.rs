@@ -10,7 +10,7 @@ use serde::Deserialize;
 use stormglass::App;
 use stormglass::plan::scenario::Expect;
 use stormglass_cli::library::Loaded;
-use stormglass_cli::minimizing::minimize_failure;
+use stormglass_runner::minimizing::minimize_failure;
 use stormglass_explore::Sweep;
 use stormglass_explore::shrink::{Effort, Size};
 use stormglass_report::Tally;

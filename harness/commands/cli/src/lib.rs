@@ -16,7 +16,7 @@
 #![cfg_attr(not(feature = "default"), allow(dead_code))]
 
 pub mod exit;
-pub mod invocation;
+
 mod reserved_stdout;
 mod signals;
 
@@ -28,7 +28,7 @@ mod app;
 mod selection;
 
 pub mod args;
-pub mod minimizing;
+
 mod new_scenario;
 mod system_settings;
 mod single_run;
@@ -51,7 +51,7 @@ mod command_line;
 #[doc(hidden)]
 pub mod plain_test;
 
-use stormglass_runner::{files, html_page, output, plan_file, progress, stop};
+use stormglass_runner::{files, html_page, invocation, minimizing, output, plan_file, progress, stop};
 
 pub use app::App;
 pub use library::Library;

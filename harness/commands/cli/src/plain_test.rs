@@ -3,47 +3,14 @@
 use std::ffi::OsString;
 use std::io;
 
-use stormglass_explore::shrink::Effort;
-use stormglass_explore::{Case, Registry, Report};
+use stormglass_explore::{Case, Registry};
 use stormglass_plan::scenario::Scenario;
 use stormglass_runner::alerts::{AlertCheck, needs_promtool};
-use stormglass_runner::plain_test::{self, warn_about_orphans};
-pub use stormglass_runner::plain_test::{as_invalid, is_invalid, scenario_name};
+use stormglass_runner::plain_test::{PlainTest, warn_about_orphans};
 use stormglass_runner::test_sweep::{Found, TestSweep, seeds_to_run};
 
 use crate::exit::{ExitStatus, UsageError};
 use crate::{App, Library, kept};
-
-/// One scenario in the test of the current thread, with every subcommand.
-pub struct PlainTest(plain_test::PlainTest);
-
-impl PlainTest {
-    /// The test of this scenario.
-    #[must_use]
-    pub fn new(registry: &Registry, scenario: &Scenario) -> PlainTest {
-        PlainTest(plain_test::PlainTest::new(registry, scenario))
-    }
-
-    /// Executes a command, and prints its output. Returns `None` if the command is about another scenario.
-    #[must_use]
-    pub fn execute(self, command: &str) -> Option<Result<(), String>> {
-        self.0.execute(command, execute)
-    }
-
-    /// Runs the kept plans of the scenario.
-    ///
-    /// # Errors
-    /// The page of the first one that has another result than it expects.
-    pub fn run_kept(&self) -> Result<(), String> {
-        self.0.run_kept()
-    }
-
-    /// Minimizes a failure, saves its plan and its page, and returns its text.
-    #[must_use]
-    pub fn explain(&self, scenario: &Scenario, case: &Case, report: &Report, effort: Effort) -> String {
-        self.0.explain(scenario, case, report, effort)
-    }
-}
 
 /// Warns about the kept plans that neither the scenarios of this command nor any plain test runs.
 pub fn warn_about_unused_plans(app: &App) {
@@ -55,7 +22,7 @@ pub fn warn_about_unused_plans(app: &App) {
 ///
 /// # Errors
 /// If the input is invalid.
-pub fn execute(test: &plain_test::PlainTest, words: Vec<String>) -> Result<ExitStatus, UsageError> {
+pub fn execute(test: &PlainTest, words: Vec<String>) -> Result<ExitStatus, UsageError> {
     let app = App::new(test.registry.clone(), Library::of_test(test.scenario.clone(), test.kept.clone()));
     execute_in_test(app, test.caller.words(), words)
 }

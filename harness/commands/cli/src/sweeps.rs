@@ -4,25 +4,19 @@ pub(crate) mod script_tests;
 mod survey;
 
 use std::ops::{ControlFlow, Range};
-use std::sync::atomic::Ordering;
-use std::sync::mpsc::{self, RecvTimeoutError};
-use std::sync::{Arc, Mutex, PoisonError};
-use std::time::Duration;
-use std::{mem, panic, thread};
 
 use stormglass_explore::failure_groups::FailureGroup;
 use stormglass_explore::{Case, Report, Sweep};
-use stormglass_plan::problem::Problem;
-use stormglass_plan::scenario::Scenario;
 use stormglass_report::Tally;
 use stormglass_runner::output::announce;
+use stormglass_runner::sweeping::{self, Sweeping};
 
 use crate::exit::{ExitStatus, UsageError};
 use crate::invocation::Caller;
 use crate::library::Loaded;
 use crate::minimizing::announcement;
-use crate::progress::{self, SweepProgress};
-use crate::stop::{self, Stoppable};
+use crate::progress::SweepProgress;
+use crate::stop::Stoppable;
 use crate::sweep_report::SweepResult;
 
 /// How many kinds of failures of one scenario are printed at once.
@@ -113,7 +107,7 @@ impl Runner<'_> {
             if self.stoppable.requested() {
                 break;
             }
-            let case = Arc::new(case);
+
             let (announces, mut announced) = (self.announces, 0);
             let mut announce_new = |tally: &Tally| {
                 let Some(caller) = announces.filter(|_| loaded.scenario.expect.is_ok()) else { return };
@@ -152,33 +146,42 @@ impl Runner<'_> {
             };
             result.case = case.shared();
             let mut explain = self.explain.filter(|_| case.is_costly() && loaded.scenario.expect.is_ok());
-            while !surveys || !seeds.is_empty() && !self.stoppable.requested() {
-                let (rest, tally) = (
-                    seeds.start + (result.tally.runs - experiments)..seeds.end,
-                    mem::take(&mut result.tally),
-                );
-                result.tally = self
-                    .sweep(
-                        results.len(),
-                        Arc::clone(&case),
-                        (rest, tally, explain.is_some()),
-                        &loaded.scenario,
-                        &mut show,
-                    )
-                    .map_err(|problem| loaded.error(&problem))?;
-                show(&result.tally);
+            let (is_tour, scenario) = (self.until == Until::Judged, &loaded.scenario);
+            let (end, observe, index) = (
+                if is_tour { scenario.seed_range().end } else { seeds.end },
+                &mut self.observe,
+                results.len(),
+            );
+            let mut watcher = Watcher {
+                show: &mut show,
+                observe: &mut |report| observe.iter_mut().for_each(|it| it(index, report)),
+            };
+            while (!surveys || !seeds.is_empty()) && !self.stoppable.requested() {
+                let sweep =
+                    Sweep { seeds: seeds.start + (result.tally.runs - experiments)..end, jobs: self.jobs };
+                let until = sweeping::Until {
+                    found: self.until != Until::LastSeed,
+                    violated: explain.is_some(),
+                    checked_after: is_tour.then_some(count),
+                };
+                Sweeping {
+                    scenario,
+                    case: &case,
+                    sweep,
+                    until,
+                    diagnoses: announces.is_some(),
+                    stop: Some(self.stoppable.flag()),
+                }
+                .run(&mut result.tally, &mut watcher)
+                .map_err(|problem| loaded.error(&problem))?;
                 let has_paused = result.tally.violated > 0 && result.tally.runs < count;
                 let Some(explain) = explain.take().filter(|_| has_paused && !self.stoppable.requested())
                 else {
                     break;
                 };
                 explain(&result)?;
-                if self.stoppable.requested() {
-                    break;
-                }
             }
             result.tally.skipped = count.saturating_sub(result.tally.runs);
-            show(&result.tally);
             progress.add(&result.tally);
             // Its boots are needed only for a failure, and those of many scenarios would take too much memory.
             if result.is_expected() || results.iter().any(|it: &SweepResult| it.case.is_some()) {
@@ -188,72 +191,23 @@ impl Runner<'_> {
         }
         Ok(results)
     }
-
-    /// Adds the seeds to a tally, if it `pauses` only until a failure. A run cannot be interrupted, so the sweep has a thread of its own, which is left behind if the process must end.
-    fn sweep(
-        &mut self,
-        index: usize,
-        case: Arc<Case>,
-        (seeds, earlier, pauses): (Range<u64>, Tally, bool),
-        scenario: &Scenario,
-        show: &mut dyn FnMut(&Tally),
-    ) -> Result<Tally, Problem> {
-        let shared = Arc::new(Mutex::new(earlier));
-        let (sender, reports) = mpsc::sync_channel(self.jobs);
-        let (claimed, count) = (scenario.clone(), seeds.end - seeds.start);
-        let seeds = if self.until == Until::Judged { seeds.start..scenario.seed_range().end } else { seeds };
-        let (sweep, tally) = (Sweep { seeds, jobs: self.jobs }, Arc::clone(&shared));
-        let (until, stop, is_observed) = (self.until, self.stoppable.flag(), self.observe.is_some());
-        let shows_failures = self.announces.is_some();
-        let thread = thread::spawn(move || {
-            let mut each = |report: Report| {
-                if is_observed && sender.send(report.clone()).is_err() {
-                    return ControlFlow::Break(());
-                }
-                let mut tally = tally.lock().unwrap_or_else(PoisonError::into_inner);
-                tally.add(report, &claimed.expect);
-                let is_judged =
-                    until == Until::Judged && tally.runs >= count && !tally.claims(&claimed).lacks_evidence();
-                match (until != Until::LastSeed && tally.settled())
-                    || is_judged
-                    || (pauses && tally.violated > 0)
-                    || stop.load(Ordering::Relaxed)
-                {
-                    true => ControlFlow::Break(()),
-                    false => ControlFlow::Continue(()),
-                }
-            };
-            if shows_failures {
-                sweep.run_diagnosing(&case, &claimed.expect, &mut each)
-            } else {
-                sweep.run(&case, each)
-            }
-        });
-        let tally = || shared.lock().unwrap_or_else(PoisonError::into_inner);
-        for () in patience(self.stoppable) {
-            match reports.recv_timeout(progress::REFRESH) {
-                Ok(report) => self.observe.iter_mut().for_each(|observe| observe(index, &report)),
-                Err(RecvTimeoutError::Timeout) => {}
-                Err(RecvTimeoutError::Disconnected) => {
-                    thread.join().unwrap_or_else(|panic| panic::resume_unwind(panic))?;
-                    break;
-                }
-            }
-            show(&tally());
-        }
-        Ok(mem::take(&mut *tally()))
-    }
 }
 
-/// One item for each look at a running sweep. They end two seconds after the user has asked to stop, because a run can take minutes.
-pub(crate) fn patience(stoppable: &Stoppable) -> impl Iterator<Item = ()> {
-    let mut left = Duration::from_secs(2);
-    std::iter::from_fn(move || {
-        if stoppable.requested() {
-            left = left.checked_sub(progress::REFRESH)?;
-        }
-        (!stop::is_overdue()).then_some(())
-    })
+struct Watcher<'w> {
+    show: &'w mut dyn FnMut(&Tally),
+    observe: &'w mut dyn FnMut(&Report),
+}
+
+impl sweeping::Observer for Watcher<'_> {
+    fn admit(&mut self, report: Report) -> Option<Report> {
+        (self.observe)(&report);
+        Some(report)
+    }
+
+    fn look(&mut self, tally: &mut Tally) -> ControlFlow<()> {
+        (self.show)(tally);
+        ControlFlow::Continue(())
+    }
 }
 
 /// The worst result. Scenarios that did not run are undecided.

@@ -120,6 +120,7 @@ pub struct SweepProgress {
     /// The runs of the sweeps that have ended.
     runs: u64,
     estimate: Option<Estimate>,
+    shown_again: Duration,
 }
 
 /// The remaining time of the current sweep. It says nothing about later ones, because the seeds of another scenario can cost far more or less.
@@ -136,7 +137,13 @@ impl SweepProgress {
     /// For this many seeds in all.
     #[must_use]
     pub fn new(seeds: u64) -> SweepProgress {
-        SweepProgress { progress: Progress::new(LONG_SWEEP), seeds, runs: 0, estimate: None }
+        SweepProgress {
+            progress: Progress::new(LONG_SWEEP),
+            seeds,
+            runs: 0,
+            estimate: None,
+            shown_again: Duration::ZERO,
+        }
     }
 
     /// The same, but a log gets no lines.
@@ -148,8 +155,13 @@ impl SweepProgress {
 
     /// Shows the state of the current sweep.
     pub fn show(&mut self, scenario: &str, tally: &Tally) {
-        let text = self.text(scenario, tally, self.progress.began.elapsed());
-        self.progress.show(&text);
+        let elapsed = self.progress.began.elapsed();
+        // A sweep calls this after each seed.
+        if elapsed >= self.shown_again {
+            self.shown_again = elapsed + REFRESH / 2;
+            let text = self.text(scenario, tally, elapsed);
+            self.progress.show(&text);
+        }
     }
 
     /// There are this many further runs.

@@ -18,6 +18,7 @@ use crate::output::{self, announce, notice};
 use crate::plain_test::{as_invalid, is_invalid};
 use crate::progress::SweepProgress;
 use crate::seeds::seeds;
+use crate::sweeping::{Sweeping, Until};
 
 /// Adds checks to the case of a scenario.
 pub type Extend<'t> = &'t dyn Fn(Case, &Scenario) -> Case;
@@ -132,25 +133,18 @@ impl TestSweep<'_> {
         let case = case
             .searching(Seed(seeds.start), if is_named { Searching::Never } else { Searching::ForPrograms });
         let (mut tally, mut progress) = (Tally::default(), SweepProgress::new(seeds.end - seeds.start));
-        let is_over = |tally: &Tally| tally.settled() || (scenario.expect.is_ok() && tally.violated > 0);
-        let enough = if scenario.expect.is_ok() { enough } else { u64::MAX };
-        let end = seeds.end.min(seeds.start.saturating_add(enough));
-        if scenario.expect.is_ok() && end == seeds.end {
-            progress.estimate(&Sweep { seeds: seeds.clone(), jobs: 1 }, case.is_costly());
+        let checked_after = (scenario.expect.is_ok() && enough < seeds.end - seeds.start).then_some(enough);
+        // Tests run in parallel, so each uses one core.
+        let sweep = Sweep { seeds, jobs: 1 };
+        if scenario.expect.is_ok() && checked_after.is_none() {
+            progress.estimate(&sweep, case.is_costly());
         }
-        // A sweep runs ahead of its reports, so each further seed has its own.
-        for seeds in std::iter::once(seeds.start..end).chain((end..seeds.end).map(|seed| seed..seed + 1)) {
-            // Tests run in parallel, so each uses one core.
-            let swept = Sweep { seeds, jobs: 1 }.run(&case, |report| {
-                tally.add(report, &scenario.expect);
-                progress.show(&scenario.name, &tally);
-                if is_over(&tally) { ControlFlow::Break(()) } else { ControlFlow::Continue(()) }
-            });
-            swept.map_err(wrong)?;
-            if is_over(&tally) || !tally.claims(scenario).lacks_evidence() {
-                break;
-            }
-        }
+        let mut show = |tally: &mut Tally| {
+            progress.show(&scenario.name, tally);
+            ControlFlow::Continue(())
+        };
+        let until = Until { found: true, violated: true, checked_after };
+        Sweeping::new(scenario, &case, sweep, until).run(&mut tally, &mut show).map_err(wrong)?;
         warn_about(scenario, &case.remarks());
         Ok(tally)
     }

@@ -67,6 +67,7 @@ pub use run::watchdog;
 pub use stormglass_subject::{AnySystem, SystemUnderTest, linearizable_kv};
 pub use stormglass_subject::{boot_progress, log_lines};
 
-pub use sweep::script_tests::run_tests;
+pub use sweep::running::{Running, Step};
+pub use sweep::script_tests::start_tests;
 pub use sweep::{Sweep, audited, traced, with_timeline};
 pub use unreached_points::unreached_points;

@@ -1,10 +1,8 @@
 //! Runs the experiments of a [`Survey`], and makes each of them a seed like any other.
 
-use std::ops::ControlFlow;
-use std::sync::{Arc, Mutex, PoisonError};
+use std::sync::Arc;
 
 use stormglass_core::random::Seed;
-use stormglass_core::sorted::SortedMap;
 use stormglass_core::time::Time;
 use stormglass_plan::engine::Tracing;
 use stormglass_plan::plan::Plan;
@@ -17,7 +15,8 @@ use crate::prepare::survey::{index_of, seed_of};
 use crate::prepare::{Case, Look, PlanSource, Trial, Watch};
 use crate::report::Report;
 use crate::resilience::{Experiment, Resilience};
-use crate::sweep::Sweep;
+use crate::sweep::has_failed;
+use crate::sweep::running::{Running, Work};
 
 /// Whether the case has a survey.
 #[must_use]
@@ -31,38 +30,48 @@ pub fn is_experiment(seed: Seed) -> bool {
     index_of(seed).is_some()
 }
 
-/// Runs the experiments of a case. `each` gets the result so far, whose last experiment is that of the report. Returns `None` without a survey.
-///
-/// # Errors
-/// If an experiment has no plan.
-pub fn run_survey(
-    case: &Case,
-    jobs: usize,
-    each: &mut dyn FnMut(&Resilience, Report) -> ControlFlow<()>,
-) -> Result<Option<Resilience>, Problem> {
-    let (own, Some(surveyed)) = (case, &case.surveyed) else {
-        return Ok(None);
+/// Begins the runs without faults. Their one result is the report before the first experiment.
+#[must_use]
+pub fn start_survey(case: &Case) -> Running<Resilience> {
+    let run = |case: &Case, _| {
+        let begun = case.surveyed.as_ref().and_then(|it| it.survey.begin(&Bench(case, 0)));
+        begun.ok_or_else(|| {
+            Problem::new("", "the run without faults has ended too early for a resilience report")
+                .help("`--seeds 1` shows why")
+        })
     };
-    let Some(mut result) = own.on_own_thread(|| surveyed.survey.begin(&Bench(own, 0))) else {
-        return Ok(None);
+    Work {
+        numbers: 0..1,
+        jobs: 1,
+        is_grouped: false,
+        needed_until: u64::MAX,
+        run: Box::new(run),
+        has_failed: |_| false,
+    }
+    .start(case)
+}
+
+/// Begins the experiments that [`start_survey`] has planned.
+#[must_use]
+pub fn start_experiments(case: &Case, planned: usize, jobs: usize) -> Running<(Experiment, Report)> {
+    let run = |case: &Case, index: u64| {
+        let (index, seed) = (index as usize, seed_of(index as usize));
+        let surveyed = case.surveyed.as_ref().ok_or_else(|| missing(seed))?;
+        let Conducted { plan, report, experiment } =
+            surveyed.survey.conduct(&Bench(case, index), index).ok_or_else(|| missing(seed))?;
+        surveyed.plan(index).get_or_init(|| Some(Arc::new(plan)));
+        Ok((Experiment { seed, ..experiment }, Report { seed, ..report }))
     };
-    let finished = Mutex::new(SortedMap::<Seed, Experiment>::new());
-    let finished = || finished.lock().unwrap_or_else(PoisonError::into_inner);
-    let run = |index: u64| {
-        let Conducted { plan, mut report, mut experiment } = surveyed
-            .survey
-            .conduct(&Bench(own, index as usize), index as usize)
-            .ok_or_else(|| missing(seed_of(index as usize)))?;
-        surveyed.plan(index as usize).get_or_init(|| Some(Arc::new(plan)));
-        (report.seed, experiment.seed) = (seed_of(index as usize), seed_of(index as usize));
-        finished().insert(report.seed, experiment);
-        Ok(report)
-    };
-    Sweep { seeds: 0..result.planned as u64, jobs }.run_in_order(case, false, &run, &mut |report| {
-        result.experiments.extend(finished().remove(&report.seed));
-        each(&result, report)
-    })?;
-    Ok(Some(result))
+    let numbers = 0..planned as u64;
+    Work {
+        numbers,
+        jobs,
+        is_grouped: false,
+        needed_until: u64::MAX,
+        run: Box::new(run),
+        has_failed: |it| has_failed(&it.1),
+    }
+    .start(case)
 }
 
 fn missing(seed: Seed) -> Problem {

@@ -4,28 +4,25 @@
 //! differ, that is a violation of its own: a run that cannot be repeated proves nothing.
 
 mod dealer;
+pub(crate) mod running;
 pub(crate) mod script_tests;
 
 use std::ops::{ControlFlow, Range};
-use std::sync::atomic::{AtomicBool, Ordering};
-use std::sync::{Arc, mpsc};
-use std::thread;
+use std::sync::Arc;
+use std::time::Duration;
 
 use stormglass_core::random::Seed;
-use stormglass_core::sorted::SortedMap;
 use stormglass_plan::engine::Tracing;
 use stormglass_plan::plan::Plan;
 use stormglass_plan::problem::Problem;
-use stormglass_plan::scenario::Expect;
 use stormglass_subject::Simulation;
 
 use crate::explain::audit::{self, Repeatable, audited_briefly, run_catching_panics};
 use crate::explain::timeline::LastSteps;
 use crate::prepare::Case;
 use crate::report::Report;
-use crate::run::{boots, repeat};
-use crate::threads::{channel, spawn_in};
-use dealer::Dealer;
+use crate::run::repeat;
+use running::{Running, Step, Work};
 
 pub use crate::names::{ABORT, WORKER};
 
@@ -44,105 +41,36 @@ impl Sweep {
     /// # Errors
     /// If no plan can be drawn for a seed: the problem of the first such seed.
     pub fn run(&self, case: &Case, mut each: impl FnMut(Report) -> ControlFlow<()>) -> Result<(), Problem> {
-        self.run_each(case, false, &mut each)
+        let mut running = self.start(case, false, u64::MAX);
+        loop {
+            match running.step(Duration::from_secs(60))? {
+                Step::Ready(report) => {
+                    if each(report).is_break() {
+                        return Ok(());
+                    }
+                }
+                Step::Waiting => {}
+                Step::Done => return Ok(()),
+            }
+        }
     }
 
-    /// As [`Sweep::run`], and each unexpected failure says what it needs, so that those with different needs form different groups.
-    ///
-    /// # Errors
-    /// As [`Sweep::run`].
-    pub fn run_diagnosing(
-        &self,
-        case: &Case,
-        expect: &Expect,
-        each: &mut dyn FnMut(Report) -> ControlFlow<()>,
-    ) -> Result<(), Problem> {
-        self.run_each(case, expect.is_ok(), each)
-    }
-
-    /// Without types, so that it is compiled once.
-    fn run_each(
-        &self,
-        case: &Case,
-        diagnoses: bool,
-        each: &mut dyn FnMut(Report) -> ControlFlow<()>,
-    ) -> Result<(), Problem> {
-        let run = |seed| {
+    /// Begins to run the seeds. If it `diagnoses`, each failure says what it needs, so that those with different needs form different groups.
+    /// From the seed `needed_until` on, no worker runs ahead of the caller.
+    #[must_use]
+    pub fn start(&self, case: &Case, diagnoses: bool, needed_until: u64) -> Running<Report> {
+        let run = move |case: &Case, seed| {
             let mut result = case.with_tries(Seed(seed), &|seed| audited_briefly(&SeedOf(case, seed)));
             result.iter_mut().filter(|_| diagnoses).for_each(|report| case.diagnose(report));
             result
         };
-        self.run_in_order(case, case.is_costly(), &run, each)
+        let (numbers, jobs, is_grouped) = (self.seeds.clone(), self.jobs, case.is_costly());
+        Work { numbers, jobs, is_grouped, needed_until, run: Box::new(run), has_failed }.start(case)
     }
+}
 
-    /// Calls `run` on the workers for each number of `seeds`. If they are grouped, a worker stays with one group. The boots stay with the case.
-    pub(crate) fn run_in_order(
-        &self,
-        case: &Case,
-        is_grouped: bool,
-        run: &(dyn Fn(u64) -> Result<Report, Problem> + Sync),
-        each: &mut dyn FnMut(Report) -> ControlFlow<()>,
-    ) -> Result<(), Problem> {
-        let (dealer, stop) = (Dealer::new(self.seeds.clone(), is_grouped), AtomicBool::new(false));
-        // The channel is bounded: workers that are far ahead of a slow seed wait, so that results do not pile up.
-        let (sender, results) = mpsc::sync_channel(self.jobs * 256);
-        thread::scope(|scope| {
-            for _ in 0..self.jobs.max(1) {
-                let (sender, dealer, stop) = (sender.clone(), &dealer, &stop);
-                let worker = thread::Builder::new().name(WORKER.to_owned());
-                let work = move || {
-                    let (mut last, mut has_failed) = (None, false);
-                    while !stop.load(Ordering::Relaxed)
-                        && let Some(seed) = dealer.next(last)
-                    {
-                        last = Some(seed);
-                        let result = run(seed);
-                        // Many sweeps end at their first failure, and would have to wait for the next seed. So it begins only when the
-                        // receipt of this failure is dropped.
-                        let fails = result.as_ref().is_ok_and(|report| report.verdict.violation().is_some());
-                        let (receipt, handled) = (fails && !has_failed).then(channel::<()>).unzip();
-                        has_failed |= fails;
-                        if sender.send((seed, result, receipt)).is_err() {
-                            break;
-                        }
-                        handled.into_iter().flatten().for_each(drop);
-                    }
-                };
-                let work = move || match case.setup.residents {
-                    Some(_) => case.on_own_thread(work),
-                    None => {
-                        let _boots = boots::Scope::sharing();
-                        work();
-                    }
-                };
-                spawn_in(scope, worker, Box::new(work));
-            }
-            drop(sender);
-            let mut early = SortedMap::new();
-            let mut wanted = self.seeds.start;
-            let mut outcome = Ok(());
-            'sweep: for (seed, result, _receipt) in &results {
-                early.insert(seed, result);
-                while let Some(result) = early.remove(&wanted) {
-                    wanted += 1;
-                    let flow = match result {
-                        Ok(report) => each(report),
-                        Err(problem) => {
-                            outcome = Err(problem);
-                            ControlFlow::Break(())
-                        }
-                    };
-                    if flow.is_break() {
-                        stop.store(true, Ordering::Relaxed);
-                        break 'sweep;
-                    }
-                }
-            }
-            // Unblocks the workers that are waiting.
-            results.into_iter().for_each(drop);
-            outcome
-        })
-    }
+pub(crate) const fn has_failed(report: &Report) -> bool {
+    report.verdict.violation().is_some()
 }
 
 /// Runs a seed, and runs it again if it failed or is in the sample, to verify that both runs are equal.

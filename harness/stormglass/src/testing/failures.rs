@@ -9,9 +9,9 @@ use std::num::NonZero;
 use std::sync::{Mutex, PoisonError};
 use std::thread;
 
-use stormglass_cli::minimizing::FailureKind as Kind;
 use stormglass_explore::Registry;
 use stormglass_explore::shrink::Effort;
+use stormglass_runner::minimizing::FailureKind as Kind;
 use stormglass_runner::test_sweep::Found;
 
 use super::found::{minimized, page};

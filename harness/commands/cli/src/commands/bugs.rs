@@ -16,6 +16,7 @@ use stormglass_explore::{Case, Report, Subject, Sweep};
 use stormglass_plan::problem::Problem;
 use stormglass_plan::scenario::{Expect, Scenario};
 use stormglass_report::{Tally, columns};
+use stormglass_runner::sweeping::{Sweeping, Until};
 
 use crate::app::App;
 use crate::args::Jobs;
@@ -173,13 +174,15 @@ impl Bugs {
         let sweep = Sweep { seeds: first..first + self.limit, jobs: self.jobs.get() };
         let mut tally = Tally::default();
         let start = ProcessTime::now();
-        let swept = sweep.run(&target.case, |report| {
-            tally.add(report, &target.scenario.expect);
-            let is_late = self.cpu.is_some_and(|limit| start.elapsed().as_secs() >= limit);
-            let done = tally.settled() || stoppable.requested() || is_late;
-            if done { ControlFlow::Break(()) } else { ControlFlow::Continue(()) }
-        });
-        swept.map_err(|problem| target.error(&problem))?;
+        let mut ends_in_time =
+            |_: &mut Tally| match self.cpu.is_some_and(|limit| start.elapsed().as_secs() >= limit) {
+                true => ControlFlow::Break(()),
+                false => ControlFlow::Continue(()),
+            };
+        let sweeping = Sweeping::new(&target.scenario, &target.case, sweep, Until::FOUND);
+        Sweeping { stop: Some(stoppable.flag()), ..sweeping }
+            .run(&mut tally, &mut ends_in_time)
+            .map_err(|problem| target.error(&problem))?;
         let cpu = start.elapsed();
         if let Some(seed) = tally.found.as_ref().map(|found| found.seed)
             && correct_version::failure(target.app, &target.scenario, seed)?.is_some()

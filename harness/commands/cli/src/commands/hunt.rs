@@ -8,13 +8,12 @@ mod search;
 
 use std::io::Write;
 use std::path::PathBuf;
-use std::sync::Arc;
 
 use clap::Args;
 use stormglass_core::random::Seed;
 use stormglass_core::time::Duration;
+use stormglass_explore::Searching;
 use stormglass_explore::shrink::Effort;
-use stormglass_explore::{Case, Searching};
 use stormglass_files::Override;
 use stormglass_plan::scenario::Scenario;
 use stormglass_report::needs::beyond_promise;
@@ -69,7 +68,7 @@ impl Hunt {
         let loaded = app.library.load(&self.scenario, &app.registry)?.overridden(&self.set, &app.registry)?;
         containers::prepare(&loaded.scenario.params)?;
         let first = Seed(loaded.scenario.seed_range().start);
-        let case: Arc<Case> = Arc::from(loaded.case(&app.registry)?.searching(first, Searching::Always));
+        let case = loaded.case(&app.registry)?.searching(first, Searching::Always);
         let folder = self.output.clone().unwrap_or_else(|| record::usual_folder(&loaded.scenario));
         files::check_folder(&folder)?;
         let (mut record, _lock) = Record::open(&folder, &loaded.scenario)?;
@@ -80,9 +79,9 @@ impl Hunt {
         }
         let stoppable = stop::stoppable();
         let search = Search::begin(
-            Arc::clone(&case),
+            case.clone(),
             real_files,
-            (&record, loaded.scenario.expect.clone()),
+            (&record, loaded.scenario.clone()),
             (self.time, self.jobs.get()),
         );
         let explainer = Explainer {
@@ -97,10 +96,9 @@ impl Hunt {
         explainer.review(&mut record.causes, has_changed)?;
         record.waiting.iter_mut().try_for_each(|find| explainer.restore(find))?;
         let mut progress = progress::Progress::new(std::time::Duration::from_secs(10));
-        let mut patience = crate::sweeps::patience(&stoppable);
+
         loop {
-            let has_ended =
-                search.collect(&mut record, &mut patience).map_err(|problem| loaded.error(&problem))?;
+            let has_ended = search.collect(&mut record).map_err(|problem| loaded.error(&problem))?;
             if let Some(real_files) = real_files {
                 record.add_files(real_files, &loaded.scenario);
             }

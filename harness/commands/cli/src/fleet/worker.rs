@@ -10,8 +10,10 @@ use std::time::{Duration, Instant};
 
 use serde::{Deserialize, Serialize};
 use stormglass_core::random::Seed;
-use stormglass_explore::{Registry, Searching, Sweep, is_try};
+use stormglass_explore::{Registry, Report, Searching, Sweep, is_try};
+use stormglass_plan::scenario::Scenario;
 use stormglass_report::{Summary, Tally};
+use stormglass_runner::sweeping::{Observer, Sweeping, Until};
 
 use crate::fleet::folder::RangeOutcome;
 use crate::fleet::planning::{case, cores};
@@ -70,26 +72,58 @@ fn run(
         canary.check(subject, scenario)?;
     }
     inputs::check(&folder.inputs(sweep)?, &case, &planned.request)?;
-    let mut connected = send(out, &Message::Ready).is_ok();
-    let (mut tally, mut digests, mut reported) = (Tally::default(), DefaultHasher::new(), Instant::now());
-    let (case, mut tries) = (case.searching(Seed(planned.request.seeds.start), Searching::Never), Vec::new());
-    let swept = Sweep { seeds, jobs: cores() }.run_diagnosing(&case, &scenario.expect, &mut |report| {
-        digests.write_u64(report.digest.0);
-        match is_try(report.seed) && scenario.expect.is_ok() {
-            true => tries.push(report),
-            false => tally.add(report, &scenario.expect),
-        }
-        if reported.elapsed() >= REPORT_INTERVAL {
-            reported = Instant::now();
-            connected = send(out, &Message::Running).is_ok();
-        }
-        if tally.settled() || !connected { ControlFlow::Break(()) } else { ControlFlow::Continue(()) }
-    });
+    let is_connected = send(out, &Message::Ready).is_ok();
+    let mut range = Progress {
+        scenario,
+        out,
+        is_connected,
+        digests: DefaultHasher::new(),
+        tries: Vec::new(),
+        reported: Instant::now(),
+    };
+    let (case, mut tally) =
+        (case.searching(Seed(planned.request.seeds.start), Searching::Never), Tally::default());
+    let sweeping = Sweeping::new(scenario, &case, Sweep { seeds, jobs: cores() }, Until::FOUND);
+    let swept = Sweeping { diagnoses: true, ..sweeping }.run(&mut tally, &mut range);
     swept.map_err(|problem| FleetError::new(format!("{}: {problem}", scenario.name)))?;
     // Summaries are merged by their smallest seeds, so each must have its failures in that order.
-    tries.sort_by_key(|report| report.seed);
-    tries.into_iter().for_each(|report| tally.add(report, &scenario.expect));
-    Ok(RangeOutcome { summary: Summary::of(&tally), digest: format!("{:016x}", digests.finish()) })
+    range.tries.sort_by_key(|report| report.seed);
+    range.tries.into_iter().for_each(|report| tally.add(report, &scenario.expect));
+    Ok(RangeOutcome { summary: Summary::of(&tally), digest: format!("{:016x}", range.digests.finish()) })
+}
+
+/// A range whose seeds run.
+struct Progress<'p> {
+    scenario: &'p Scenario,
+    out: &'p mut dyn Write,
+    is_connected: bool,
+    reported: Instant,
+    digests: DefaultHasher,
+    /// The failures of tries, which are counted last.
+    tries: Vec<Report>,
+}
+
+impl Observer for Progress<'_> {
+    #[expect(
+        clippy::disallowed_methods,
+        reason = "measures real time to report regularly; it decides nothing else"
+    )]
+    fn admit(&mut self, report: Report) -> Option<Report> {
+        self.digests.write_u64(report.digest.0);
+        if self.reported.elapsed() >= REPORT_INTERVAL {
+            self.reported = Instant::now();
+            self.is_connected = send(self.out, &Message::Running).is_ok();
+        }
+        if is_try(report.seed) && self.scenario.expect.is_ok() {
+            self.tries.push(report);
+            return None;
+        }
+        Some(report)
+    }
+
+    fn look(&mut self, _: &mut Tally) -> ControlFlow<()> {
+        if self.is_connected { ControlFlow::Continue(()) } else { ControlFlow::Break(()) }
+    }
 }
 
 fn send(out: &mut dyn Write, message: &Message) -> io::Result<()> {

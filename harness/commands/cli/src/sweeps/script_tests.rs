@@ -1,20 +1,18 @@
 //! `run --script-test`: a sweep for each test of a script. They run together, so that they share their boots.
 
 use std::ops::ControlFlow;
-use std::sync::atomic::Ordering;
-use std::sync::mpsc::{self, RecvTimeoutError};
-use std::{panic, thread};
 
-use stormglass_explore::{Case, Registry, Sweep, run_tests};
+use stormglass_explore::{Registry, Sweep, start_tests};
 use stormglass_files::Override;
 use stormglass_plan::scenario::Scenario;
 use stormglass_plan::script;
 use stormglass_report::Tally;
+use stormglass_runner::sweeping::follow;
 
 use super::PreparedSweep;
 use crate::exit::UsageError;
 use crate::library::Loaded;
-use crate::progress::{self, SweepProgress};
+use crate::progress::SweepProgress;
 use crate::stop::Stoppable;
 use crate::sweep_report::SweepResult;
 
@@ -61,56 +59,40 @@ pub(crate) fn run(
     let mut results = Vec::new();
     while !sweeps.is_empty() && !stoppable.requested() {
         let sweep = Sweep { seeds: sweeps[0].seeds.clone(), jobs };
-        results.extend(run_together(sweeps.drain(..tests).collect(), sweep, stoppable, finished)?);
+        results.extend(run_together(sweeps.drain(..tests).collect(), &sweep, stoppable, finished)?);
     }
     Ok(results)
 }
 
 fn run_together(
     tests: Vec<PreparedSweep>,
-    sweep: Sweep,
+    sweep: &Sweep,
     stoppable: &Stoppable,
     finished: Finished<'_>,
 ) -> Result<Vec<SweepResult>, UsageError> {
-    let (seeds, stop) = (sweep.seeds.end - sweep.seeds.start, stoppable.flag());
+    let seeds = sweep.seeds.end - sweep.seeds.start;
     let mut progress = SweepProgress::new(seeds.saturating_mul(tests.len() as u64));
     let mut results = Vec::from_iter(tests.iter().map(|test| not_begun(&test.loaded, seeds)));
     let first = tests[0].loaded.clone();
-    let (sender, reports) = mpsc::sync_channel(sweep.jobs);
-    // A run cannot be interrupted, so this thread is left behind if the process must end.
-    let thread = thread::spawn(move || {
-        let cases: Vec<&Case> = tests.iter().map(|test| &test.case).collect();
-        run_tests(&sweep, &cases, &mut |test, report| match sender.send((test, report)).is_err()
-            || stop.load(Ordering::Relaxed)
-        {
-            true => ControlFlow::Break(()),
-            false => ControlFlow::Continue(()),
-        })
-    });
-    let mut latest = 0;
-    for () in super::patience(stoppable) {
-        match reports.recv_timeout(progress::REFRESH) {
-            Ok((test, report)) => {
-                let result = &mut results[test];
-                result.tally.add(report, &result.scenario.expect);
-                (result.tally.skipped, latest) = (seeds - result.tally.runs, test);
-                if result.tally.skipped == 0 {
-                    progress.add(&result.tally);
-                    finished(result)?;
-                }
-            }
-            Err(RecvTimeoutError::Timeout) => {}
-            Err(RecvTimeoutError::Disconnected) => {
-                let outcome = thread.join().unwrap_or_else(|panic| panic::resume_unwind(panic));
-                outcome.map_err(|problem| first.error(&problem))?;
-                break;
+    let (mut latest, mut printed) = (0, Ok(()));
+    let running = start_tests(sweep, tests.into_iter().map(|test| test.case).collect());
+    let swept = follow(running, Some(stoppable.flag()), &mut |next| {
+        if let Some((test, report)) = next {
+            let result = &mut results[test];
+            result.tally.add(report, &result.scenario.expect);
+            (result.tally.skipped, latest) = (seeds - result.tally.runs, test);
+            if result.tally.skipped == 0 {
+                progress.add(&result.tally);
+                printed = finished(result);
             }
         }
         if let Some(result) = results[latest..].iter().find(|result| result.tally.skipped > 0) {
             progress.show(&result.scenario.name, &result.tally);
         }
-    }
-    Ok(results)
+        if printed.is_ok() { ControlFlow::Continue(()) } else { ControlFlow::Break(()) }
+    });
+    swept.map_err(|problem| first.error(&problem))?;
+    printed.map(|()| results)
 }
 
 /// The result of a test before its first run. Reports call it by the names of its scenario and its test.

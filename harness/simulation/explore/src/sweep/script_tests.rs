@@ -2,50 +2,51 @@
 //!
 //! A worker keeps only its latest boot. So all tests run with the seeds of one boot before any of them runs with those of the next.
 
-use std::ops::{ControlFlow, Range};
+use std::ops::Range;
 
 use stormglass_core::random::Seed;
 use stormglass_plan::boot::GROUP;
-use stormglass_plan::problem::Problem;
 
-use super::{SeedOf, Sweep};
+use super::running::{Running, Work};
+use super::{SeedOf, Sweep, has_failed};
 use crate::explain::audit::{Sample, audited_in};
 use crate::prepare::Case;
 use crate::report::Report;
 
-/// Runs each test with each seed. `each` gets the index of a test with each of its reports, in order of seed, and the tests end in their order.
+/// Begins to run each test with each seed. A result is the index of a test with one of its reports. These come in order of seed, and the tests end
+/// in their order.
 ///
-/// # Errors
-/// As [`Sweep::run`].
-pub fn run_tests(
-    sweep: &Sweep,
-    tests: &[&Case],
-    each: &mut dyn FnMut(usize, Report) -> ControlFlow<()>,
-) -> Result<(), Problem> {
-    let run = |(test, seed): (usize, Seed)| {
+/// # Panics
+/// If there is no test.
+#[must_use]
+pub fn start_tests(sweep: &Sweep, tests: Vec<Case>) -> Running<(usize, Report)> {
+    let (first, is_alone) = (tests[0].clone(), tests.len() == 1);
+    let order = Order {
+        seeds: sweep.seeds.clone(),
+        tests: tests.len() as u64,
+        group: if is_alone { 1 } else { group_of(&first) },
+    };
+    let numbers = if is_alone { sweep.seeds.clone() } else { 0..order.len() };
+    let run = move |_: &Case, number| {
+        let (test, seed) = if is_alone { (0, Seed(number)) } else { order.get(number) };
         // The second run of the sample begins at the boot, so one test stands for all that share it.
         let sample = if test == 0 { Sample::Passes } else { Sample::Nothing };
         // Each test shows its failures. Their timeline comes from the second run, which saves a boot.
         let mut report =
-            tests[test].with_tries(seed, &|seed| audited_in(&SeedOf(tests[test], seed), sample))?;
+            tests[test].with_tries(seed, &|seed| audited_in(&SeedOf(&tests[test], seed), sample))?;
         tests[test].diagnose(&mut report);
-        Ok(report)
+        Ok((test, report))
     };
-    let first = match tests {
-        [] => return Ok(()),
-        [only] => {
-            return sweep
-                .run_in_order(only, only.is_costly(), &|seed| run((0, Seed(seed))), &mut |it| each(0, it));
-        }
-        [first, ..] => *first,
-    };
-    let order = Order { seeds: sweep.seeds.clone(), tests: tests.len() as u64, group: group_of(first) };
-    let run = |index| run(order.get(index));
-    let mut done = 0;
-    Sweep { seeds: 0..order.len(), jobs: sweep.jobs }.run_in_order(first, false, &run, &mut |report| {
-        done += 1;
-        each(order.get(done - 1).0, report)
-    })
+    let (jobs, is_grouped) = (sweep.jobs, is_alone && first.is_costly());
+    Work {
+        numbers,
+        jobs,
+        is_grouped,
+        needed_until: u64::MAX,
+        run: Box::new(run),
+        has_failed: |it| has_failed(&it.1),
+    }
+    .start(&first)
 }
 
 /// How many seeds in a row share a boot.

@@ -6,6 +6,7 @@ use std::ops::ControlFlow;
 use stormglass_explore::Sweep;
 use stormglass_plan::problem::Problem;
 use stormglass_report::Tally;
+use stormglass_runner::sweeping::{Sweeping, Until};
 
 use crate::exit::UsageError;
 use crate::output::notice;
@@ -56,12 +57,9 @@ pub(super) fn check_early(wanted: &[String], sweeps: &[PreparedSweep]) -> Result
             break;
         }
         let (first, mut tally) = (Sweep { seeds: seeds.start..seeds.start + 1, jobs: 1 }, Tally::default());
-        let add = |report| {
-            tally.add(report, &loaded.scenario.expect);
-            ControlFlow::Continue(())
-        };
+        let sweeping = Sweeping::new(&loaded.scenario, case, first, Until::default());
         progress::during(&format!("finding the figures of {}", loaded.scenario.name), || {
-            first.run(&*case, add)
+            sweeping.run(&mut tally, &mut |_: &mut Tally| ControlFlow::Continue(()))
         })
         .map_err(|problem| loaded.error(&problem))?;
         known.add(&tally);
