@@ -5,7 +5,7 @@ pub(crate) mod settling;
 pub mod blame;
 mod candidates;
 mod cause;
-mod checkpoints;
+
 mod contrast;
 pub(crate) mod diagnosis;
 pub mod incident;
@@ -15,5 +15,5 @@ mod promise;
 pub mod recording;
 mod reporting;
 pub mod shrink;
-pub(crate) mod single_check;
+
 pub(crate) mod timeline;

@@ -4,8 +4,8 @@
 //! seed and returns a [`Report`]. A [`Sweep`] runs many seeds of a case on all cores and reports them in order.
 //! [`shrink`](mod@shrink) minimizes failing plans, and [`blame`] finds the event after which a failure was inevitable.
 //!
-//! A seed passes four folders, each of which uses only those before it: `prepare` draws its plan and configures its system, `run` runs it,
-//! `judging` combines the verdicts of all checks, and `explain` reports, minimizes, blames and records it.
+//! A seed passes five folders, each of which uses only those before it: `prepare` draws its plan and configures its system, `run` runs it,
+//! `judging` combines the verdicts of all checks, `trying` runs changed plans, and `explain` reports, minimizes, blames and records it.
 //!
 //! This crate prints nothing, and accesses no files and no terminal.
 
@@ -30,6 +30,7 @@ pub mod resilience;
 mod prepare;
 mod run;
 mod judging;
+mod trying;
 mod explain;
 mod search;
 mod case;

@@ -13,15 +13,15 @@ use stormglass_subject::{ClientHistory, FinishedRun, Simulation};
 
 use super::cause::OutageCause;
 use super::shrink::costly::Observed;
-use super::shrink::effort::RUN_COST;
+
 use super::shrink::premise::Premise;
 use super::shrink::{Attempt, Finding, Signature};
-use super::single_check::{SingleCheckRun, continue_single_check, run_single_check};
 use crate::identity::Identity;
 use crate::names::PANIC;
 use crate::prepare::{Trial, check_plan};
 use crate::run::fresh_thread;
 use crate::run::panics::Panic;
+use crate::trying::{RUN_COST, Runner, Start, Tried, Try};
 
 /// Runs candidates, and accepts those that violate the same check in the same way.
 pub(super) struct Candidates<'c> {
@@ -31,10 +31,8 @@ pub(super) struct Candidates<'c> {
     pub(super) original: &'c Identity,
     pub(super) premise: &'c Premise,
     pub(super) cause: OutageCause,
+    pub(super) start: Start,
 }
-
-/// Returns the run of a trial from a copy of an earlier run; `None` if it should run from the start.
-pub(super) type Resume<'r> = &'r mut dyn FnMut(&Trial) -> Option<Box<dyn Simulation>>;
 
 /// The result of one run for one check.
 pub(super) struct CheckResult {
@@ -53,7 +51,7 @@ pub(super) struct CheckResult {
 impl Candidates<'_> {
     /// A plan that also violates the check without the planted bug shows something else, so it is not accepted. Neither is one whose
     /// settings are invalid, which goes beyond the promise, or which lacks the workload that the measure needs.
-    pub(super) fn run(&self, plan: &Arc<Plan>, resume: Resume<'_>) -> (Attempt, Option<Observed>) {
+    pub(super) fn run(&self, plan: &Arc<Plan>, runner: &mut Runner) -> (Attempt, Option<Observed>) {
         let check = self.original.check();
         let has_workload = !self.cause.needs_workload
             || plan.cluster == self.trial.plan.cluster && plan.operations == self.trial.plan.operations;
@@ -65,7 +63,7 @@ impl Candidates<'_> {
             return (Attempt { finding: None, work: 0 }, None);
         }
         let CheckResult { finding, identity, failed, cause, mut work, observed } =
-            resume_check(&trial, check, resume);
+            resume_check(&trial, check, self.start, runner);
         let mut finding = finding
             .filter(|_| identity.is_some_and(|found| self.is_alike(&found)) && cause.preserves(&self.cause))
             .filter(|_| self.premise.held_at(plan, failed));
@@ -87,21 +85,18 @@ impl Candidates<'_> {
 
 /// Runs the plan, and returns its violation of the check of this name, or its panic if `check` is [`PANIC`].
 pub(super) fn run_check(trial: &Trial, check: &str) -> CheckResult {
-    fresh_thread::run(&*trial.system, || result(trial, check, run_single_check(trial, check)))
+    resume_check(trial, check, Start::Beginning, &mut Runner::default())
 }
 
 /// The same from a copy, if there is one. It counts as a whole run.
-pub(super) fn resume_check(trial: &Trial, check: &str, resume: Resume<'_>) -> CheckResult {
-    let Some(simulation) = resume(trial) else { return run_check(trial, check) };
-    let skipped = simulation.stats().events;
-    let run = continue_single_check(trial, check, || simulation);
-    result(trial, check, SingleCheckRun { work: run.work + skipped, ..run })
+pub(super) fn resume_check(trial: &Trial, check: &str, start: Start, runner: &mut Runner) -> CheckResult {
+    runner.run(Try::new(trial, check, start), |run| result(trial, check, run))
 }
 
 fn result(
     trial: &Trial,
     check: &str,
-    SingleCheckRun { judged, work, answers, preemptions, panicked }: SingleCheckRun,
+    Tried { judged, work, skipped, answers, preemptions, panicked }: Tried,
 ) -> CheckResult {
     let plan = &*judged.as_ref().map_or(&trial.plan, |judged| &judged.plan).clone();
     let observed = judged.as_ref().ok().filter(|_| trial.system.facts().is_costly).map(|judged| {
@@ -129,7 +124,7 @@ fn result(
             ((check == PANIC).then_some((finding, identity)), OutageCause::default())
         }
     };
-    let work = work + trial.setup.subject.extra_cost + fresh_thread::cost(&*trial.system);
+    let work = work + skipped + trial.setup.subject.extra_cost + fresh_thread::cost(&*trial.system);
     let (finding, identity) = found.unzip();
     let failed = finding.as_ref().and_then(|it| it.at).or(panicked);
     CheckResult { finding, identity, failed, cause, work, observed }

@@ -8,23 +8,25 @@ use stormglass_core::trace::Kind;
 use stormglass_core::verdict::Violation;
 use stormglass_plan::plan::Plan;
 
-use super::single_check::continue_single_check;
 use super::timeline::kind_of;
 use crate::prepare::{Contrast, Trial};
-use crate::run::copies::{Copies, at, on_fitting_thread, varied_from};
+use crate::run::copies::varied_from;
+use crate::trying::{Runner, Start, Tried, Try};
 
 /// How often the same plan is tried with other random choices, and how often if its system is costly.
 const FORKS: u64 = 8;
 const COSTLY_FORKS: u64 = 2;
 
-pub(crate) fn of(trial: &Trial, violation: &Violation, copies: &mut Copies) -> Contrast {
+pub(crate) fn of(trial: &Trial, violation: &Violation, runner: &mut Runner) -> Contrast {
     if trial.setup.engine.is_some() {
         return Contrast::default();
     }
     let (check, faults) = (&violation.check[..], &trial.plan.faults);
     let start = Time::from_nanos(varied_from(&trial.plan).as_nanos().saturating_sub(1));
     let mut passing = |trial: &Trial, salt: Option<u64>| {
-        on_fitting_thread(trial, copies, |copies| kinds_if_passing(trial, check, (start, salt), copies))
+        runner.run(Try { salt, traces: true, ..Try::new(trial, check, Start::unless_zero(start)) }, |run| {
+            kinds_if_passing(run, check)
+        })
     };
     let forks = if trial.system.facts().is_costly { COSTLY_FORKS } else { FORKS };
     let with_faults = (1..=forks).find_map(|salt| passing(trial, Some(salt)));
@@ -39,19 +41,8 @@ pub(crate) fn of(trial: &Trial, violation: &Violation, copies: &mut Copies) -> C
     Contrast { with_faults, without_faults, ..Contrast::default() }
 }
 
-/// The kinds of the events after `start`, from which the run has other random choices if there is a `salt`.
-fn kinds_if_passing(
-    trial: &Trial,
-    check: &str,
-    (start, salt): (Time, Option<u64>),
-    copies: &mut Copies,
-) -> Option<SortedSet<String>> {
-    let run = continue_single_check(trial, check, || {
-        let mut run = at(trial, start, copies);
-        salt.into_iter().for_each(|salt| run.fork(salt));
-        run.start_trace();
-        run
-    });
+/// The kinds of the events in the trace of a run.
+fn kinds_if_passing(run: Tried, check: &str) -> Option<SortedSet<String>> {
     let records = run.judged.ok().filter(|it| it.violation(check).is_none())?.run.trace?.records;
     Some(records.iter().filter(|record| record.kind == Kind::Event).map(kind_of).collect())
 }

@@ -20,7 +20,6 @@ use stormglass_threads::outside::{is_fresh_thread, thread_builder};
 use super::audit::{audited, run_catching_panics};
 use super::blame::{Blame, BlameSearch, CostlyBlame, Forks, Moment};
 use super::candidates::{Candidates, CheckResult, resume_check, run_check};
-use super::checkpoints::{Checkpoints, are_copies_faithful};
 use super::shrink::effort::slowness;
 use super::shrink::premise::Premise;
 use super::shrink::{
@@ -35,6 +34,7 @@ use crate::run::copies::{self, Copies};
 use crate::run::panics::catch_panic;
 use crate::run::{boots, fresh_thread, repeat};
 use crate::threads::{channel, spawn_in};
+use crate::trying::{Runner, Start, are_copies_faithful};
 
 /// How many forks of a run decide whether a failure was inevitable.
 const FORKS: u64 = 64;
@@ -132,10 +132,9 @@ impl Minimizing<'_> {
             original: &identity,
             premise,
             cause,
+            start: if uses_copies { Start::Best } else { Start::Beginning },
         };
-        let run = |plan: &Arc<Plan>, checkpoints: &mut Checkpoints| {
-            candidates.run(plan, &mut |trial| uses_copies.then(|| checkpoints.resume(trial))?).0
-        };
+        let run = |plan: &Arc<Plan>, runner: &mut Runner| candidates.run(plan, runner).0;
         let (start, slowness) = (for_one_check(trial, check), slowness(trial.system.facts()));
         let Some(smallest) = shrink_open(&run, start, premise, slowness, options, &|plan| self.save(plan))
         else {
@@ -154,14 +153,14 @@ impl Minimizing<'_> {
     /// If a copy turns out to differ from a run from the boot, the search begins again without copies.
     fn costly(&self, may_copy: bool) -> Result<Option<Minimized>, Problem> {
         let Minimizing { trial, check, options, .. } = *self;
-        let mut checkpoints = Checkpoints::default();
+        let mut runner = Runner::default();
         if may_copy {
-            checkpoints.hosts = boots::with_copies(|own| std::mem::replace(own, Copies::new(copies::USUAL)));
+            runner.hosts = boots::with_copies(|own| std::mem::replace(own, Copies::new(copies::USUAL)));
         }
         let start = for_one_check(trial, check);
         let first = trial.with_plan(Arc::new(start.clone()))?;
         let CheckResult { finding: Some(finding), identity: Some(identity), failed, cause, work, observed } =
-            resume_check(&first, check, &mut |trial| checkpoints.resume_hosts(trial))
+            resume_check(&first, check, Start::Best, &mut runner)
         else {
             return Ok(None);
         };
@@ -172,8 +171,9 @@ impl Minimizing<'_> {
             original: &identity,
             premise,
             cause,
+            start: Start::Best,
         };
-        let uses_copies = checkpoints.hosts.serve(trial);
+        let uses_copies = runner.hosts.serve(trial);
         let is_short = trial.setup.tried.is_some() && options.effort == Effort::DEFAULT;
         let failure = costly::Failure {
             is_short,
@@ -185,31 +185,27 @@ impl Minimizing<'_> {
         };
         // Each further thread would boot the system again, for candidates that are often not needed.
         let options = Options { jobs: if uses_copies { 1 } else { options.jobs }, ..*options };
-        let run = |plan: &Arc<Plan>, checkpoints: &mut Checkpoints| {
-            candidates.run(plan, &mut |trial| checkpoints.resume_hosts(trial))
-        };
-        let smallest = costly::shrink(&run, failure, &mut checkpoints, &options, &|plan| self.save(plan));
+        let run = |plan: &Arc<Plan>, runner: &mut Runner| candidates.run(plan, runner);
+        let smallest = costly::shrink(&run, failure, &mut runner, &options, &|plan| self.save(plan));
         let Some(smallest) = smallest else { return Ok(None) };
         let small = self.trial_of(&smallest)?;
         if !uses_copies {
             return self.result(smallest, &small, audited(&small)?, None).map(Some);
         }
         if smallest.ended == EndReason::Stopped {
-            boots::with_copies(|own| *own = checkpoints.hosts);
+            boots::with_copies(|own| *own = runner.hosts);
             return self.hurried(smallest, small).map(Some);
         }
-        let copied = catch_panic(|| checkpoints.hosts.resume(&small, &[], Time::MAX).finish()).ok();
+        let copied = catch_panic(|| runner.hosts.resume(&small, &[], Time::MAX).finish()).ok();
         let tracing = repeat::tracing(copied.as_ref().map_or(0, |run| run.stats.events), smallest.finding.at);
         let violation = Violation { at: smallest.finding.at, ..Violation::new(check, "") };
-        let contrast =
-            (tracing == Tracing::On).then(|| contrast::of(&small, &violation, &mut checkpoints.hosts));
+        let contrast = (tracing == Tracing::On).then(|| contrast::of(&small, &violation, &mut runner));
         let forks = self.forks(COSTLY_FORKS);
         // A try has its fault at the decisive point.
-        let blamed = (!is_short).then(|| {
-            CostlyBlame::new(&small, check, smallest.finding.at, &forks, &mut checkpoints.hosts).summarize()
-        });
+        let blamed = (!is_short)
+            .then(|| CostlyBlame::new(&small, check, smallest.finding.at, &forks, &mut runner).summarize());
         let (without_each_fault, moment) = blamed.unzip();
-        boots::with_copies(|own| *own = checkpoints.hosts);
+        boots::with_copies(|own| *own = runner.hosts);
         let contrast = Contrast {
             without_each_fault: without_each_fault.unwrap_or_default(),
             ..contrast.unwrap_or_default()
@@ -315,9 +311,9 @@ pub(crate) fn blame(trial: Trial, check: &str, forks: &Forks<'_>) -> Option<Blam
     let trial = only_for(trial, check);
     fresh_thread::run(&*trial.system, || {
         if cfg!(feature = "costly") && trial.system.facts().is_costly && trial.setup.engine.is_none() {
-            let mut checkpoints = Checkpoints::of_hosts();
-            let found = resume_check(&trial, check, &mut |trial| checkpoints.resume_hosts(trial)).finding?;
-            return Some(CostlyBlame::new(&trial, check, found.at, forks, &mut checkpoints.hosts).blame());
+            let mut runner = Runner::new(copies::USUAL);
+            let found = resume_check(&trial, check, Start::Best, &mut runner).finding?;
+            return Some(CostlyBlame::new(&trial, check, found.at, forks, &mut runner).blame());
         }
         let found = run_check(&trial, check).finding?;
         Some(BlameSearch::new(&trial, check, found.at, forks).blame())

@@ -19,13 +19,15 @@ use stormglass_subject::judge::{AVAILABILITY, RECOVERS};
 use stormglass_subject::{FinishedRun, Simulation};
 
 use super::audit::Repeatable;
-use super::checkpoints::Checkpoints;
+
 use super::contrast;
 use super::timeline::{self, LastSteps, TracedRun};
 use crate::judging::{JudgedRun, evidence, figures, known, written_faults};
 use crate::prepare::Trial;
 use crate::report::{Report, WITHIN_BOUNDS};
 use crate::run;
+use crate::run::copies::USUAL;
+use crate::trying::Runner;
 
 /// A violation shows this many threads that wait for locks.
 const STUCK_THREADS: usize = 4;
@@ -55,7 +57,7 @@ impl Repeatable for Trial {
         let timeline = match (&run.trace, verdict.violation()) {
             (Some(_), Some(violation)) => {
                 let (history, injected_faults) = (&*run.history, &run.injected_faults[..]);
-                let compare = || Arc::new(contrast::of(self, violation, &mut Checkpoints::of_hosts().hosts));
+                let compare = || Arc::new(contrast::of(self, violation, &mut Runner::new(USUAL)));
                 let is_small = plan.expect.is_some() && tracing == Tracing::On;
                 let contrast = self.contrast.clone().or_else(|| is_small.then(compare)).unwrap_or_default();
                 let run = TracedRun {

@@ -1,31 +1,29 @@
 //! Runs the plans of forms. Each result depends only on its plan, whatever the number of jobs.
 
 use std::collections::BTreeMap;
-use std::sync::OnceLock;
 use std::sync::atomic::{AtomicUsize, Ordering};
-use std::thread;
 
 use stormglass_availability::LeadershipChange;
+use stormglass_core::numbered::sort_by_number;
 use stormglass_core::time::Time;
 use stormglass_core::verdict::{Verdict, Violation};
 use stormglass_plan::engine::InjectedFault;
 use stormglass_plan::points::Reached;
 use stormglass_subject::Simulation;
-use stormglass_threads::outside::thread_builder;
 
 use super::drawing::Variant;
 use super::form::Form;
 use super::ground::Ground;
 use super::situation::{Fact, Facts, facts, resumes, take_renames};
-use crate::explain::single_check::{observe_single_check, run_single_check};
 use crate::identity::Identity;
 use crate::judging::JudgedRun;
 use crate::judging::needs::Symptom;
 use crate::names::{HANG, PANIC};
 use crate::prepare::Trial;
-use crate::run::copies::{Copies, first_planned, on_fitting_thread};
+use crate::run::copies::first_planned;
 use crate::run::panics::Panic;
-use crate::threads::spawn_in;
+use crate::trying::pool::with_pool;
+use crate::trying::{self, Start, Tried, Try};
 
 /// The work of drawing and checking a plan, and that of each of its faults and triggers, in events.
 const PLAN_COST: u64 = 200;
@@ -54,13 +52,13 @@ pub(super) struct Outcome {
 pub(super) struct Runner<'r> {
     pub(super) ground: &'r Ground,
     jobs: usize,
-    copies: Copies,
+    copies: trying::Runner,
 }
 
 impl<'r> Runner<'r> {
     /// Runs of real programs share their boots, which cannot leave their thread.
     pub(super) fn new(ground: &'r Ground, jobs: usize) -> Runner<'r> {
-        Runner { ground, jobs: if ground.is_costly() { 1 } else { jobs }, copies: Copies::new(BOOTS) }
+        Runner { ground, jobs: if ground.is_costly() { 1 } else { jobs }, copies: trying::Runner::new(BOOTS) }
     }
 
     /// A plan that is invalid has no facts.
@@ -75,58 +73,56 @@ impl<'r> Runner<'r> {
         if self.jobs <= 1 {
             return batch.iter().map(|&(form, variant)| self.run_variant(form, variant)).collect();
         }
-        let (ground, next, outcomes) =
-            (self.ground, AtomicUsize::new(0), Vec::from_iter(batch.iter().map(|_| OnceLock::new())));
-        let work = || {
-            let indexes = std::iter::repeat_with(|| next.fetch_add(1, Ordering::Relaxed));
-            for index in indexes.take_while(|&index| index < batch.len()) {
-                outcomes[index]
-                    .get_or_init(|| Runner::new(ground, 1).run_variant(batch[index].0, batch[index].1));
-            }
+        let (ground, next) = (self.ground, AtomicUsize::new(0));
+        let work = |()| {
+            let indexes = std::iter::repeat_with(|| next.fetch_add(1, Ordering::Relaxed))
+                .take_while(|&index| index < batch.len());
+            Vec::from_iter(
+                indexes
+                    .map(|index| (index, Runner::new(ground, 1).run_variant(batch[index].0, batch[index].1))),
+            )
         };
-        thread::scope(|scope| {
-            (0..self.jobs.min(batch.len()))
-                .for_each(|_| drop(spawn_in(scope, thread_builder(), Box::new(work))));
+        let mut outcomes = with_pool(self.jobs.min(batch.len()), &|| Box::new(work), |pool| {
+            Vec::from_iter(pool.start(std::iter::repeat(())).flatten())
         });
-        outcomes.into_iter().filter_map(OnceLock::into_inner).collect()
+        sort_by_number(&mut outcomes, |it| it.0 as u64);
+        outcomes.into_iter().map(|it| it.1).collect()
     }
 
     pub(super) fn run(&mut self, trial: &Trial) -> Outcome {
-        let ground = self.ground;
-        on_fitting_thread(trial, &mut self.copies, |copies| run(ground, trial, copies))
-    }
-}
-
-fn run(ground: &Ground, trial: &Trial, copies: &mut Copies) -> Outcome {
-    let (plan, check, mut outcome, mut skipped) = (&*trial.plan, &ground.check[..], Outcome::default(), 0);
-    let run = if trial.setup.engine.is_none() {
+        let (ground, plan, mut seen) = (self.ground, &*trial.plan, Outcome::default());
         let booted = plan
             .boot
             .as_ref()
             .map_or(Time::ZERO, |boot| boot.until.min(ground.start()).min(first_planned(plan)));
-        let begin = || {
-            let simulation = copies.resume(trial, &[booted], booted);
-            skipped = simulation.stats().events;
-            simulation
-        };
-        observe_single_check(trial, check, begin, &mut |it: &dyn Simulation| {
+        let mut look = |it: &dyn Simulation| {
             let scripted = it.scripted_plan();
             let plan = scripted.as_deref().unwrap_or(plan);
-            outcome.facts = facts(plan, it.injected_faults(), &it.history().outline(), it.last_election());
+            seen.facts = facts(plan, it.injected_faults(), &it.history().outline(), it.last_election());
+            (seen.ended, seen.faults, seen.reached) = (it.now(), it.injected_faults().to_vec(), it.reached());
+            take_renames(&mut seen.reached, &mut seen.facts);
+        };
+        let mut outcome =
+            self.copies.observe(Try::new(trial, &ground.check, Start::Booted(booted)), &mut look, |run| {
+                outcome(ground, trial, run)
+            });
+        if trial.setup.engine.is_none() {
+            outcome.facts.extend(seen.facts.iter().cloned());
             (outcome.ended, outcome.faults, outcome.reached) =
-                (it.now(), it.injected_faults().to_vec(), it.reached());
-            take_renames(&mut outcome.reached, &mut outcome.facts);
-        })
-    } else {
-        let run = run_single_check(trial, check);
-        if let Ok(JudgedRun { run, outline, .. }) = &run.judged {
-            let election =
-                run.leadership.iter().rfind(|it| matches!(it.what, LeadershipChange::BecameLeader(_)));
-            outcome.facts = facts(plan, &run.injected_faults, outline, election.map(|it| it.at));
-            (outcome.ended, outcome.faults) = (run.stats.ended, run.injected_faults.clone());
+                (outcome.ended.max(seen.ended), seen.faults, seen.reached);
         }
-        run
-    };
+        outcome
+    }
+}
+
+fn outcome(ground: &Ground, trial: &Trial, run: Tried) -> Outcome {
+    let (plan, check, mut outcome) = (&*trial.plan, &ground.check[..], Outcome::default());
+    // In the kernel, the simulation itself shows this, even after a panic.
+    if let (Some(_), Ok(JudgedRun { run, outline, .. })) = (&trial.setup.engine, &run.judged) {
+        let election = run.leadership.iter().rfind(|it| matches!(it.what, LeadershipChange::BecameLeader(_)));
+        outcome.facts = facts(plan, &run.injected_faults, outline, election.map(|it| it.at));
+        (outcome.ended, outcome.faults) = (run.stats.ended, run.injected_faults.clone());
+    }
     // Forms keep the premise of their own check only.
     let counts =
         |name: &str| ground.has_check(name) || [PANIC, HANG].contains(&name) && !ground.has_premise();
@@ -172,5 +168,5 @@ fn run(ground: &Ground, trial: &Trial, copies: &mut Copies) -> Outcome {
     }
     outcome.facts.extend(outcome.symptom.is_some().then_some(Fact::Decided));
     let steps = (plan.faults.len() + plan.triggers().count()) as u64;
-    Outcome { work: run.work + skipped + PLAN_COST + STEP_COST * steps, ..outcome }
+    Outcome { work: run.work + run.skipped + PLAN_COST + STEP_COST * steps, ..outcome }
 }

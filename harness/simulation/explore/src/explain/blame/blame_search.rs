@@ -39,7 +39,7 @@ pub(crate) struct BlameSearch<'i> {
 /// The search with its running threads.
 struct ActiveSearch<'a> {
     search: &'a BlameSearch<'a>,
-    pool: &'a ForkPool<ForkRequest>,
+    pool: &'a ForkPool<'a, ForkRequest>,
 }
 
 impl<'i> BlameSearch<'i> {

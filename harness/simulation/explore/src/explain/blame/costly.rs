@@ -4,7 +4,7 @@
 //! begins there, and its forks cancel all later faults. It looks only at faults, starts and operations, and not at each packet. A moment
 //! counts as decisive if all of its forks fail. With few forks that is a strong hint and no proof, so the result has their number.
 //!
-//! All forks share the run up to its first operation or fault. Those of real programs continue [copies](Copies).
+//! All forks share the run up to its first operation or fault. Those of real programs continue copies.
 
 use std::sync::Arc;
 use std::sync::atomic::Ordering;
@@ -16,11 +16,11 @@ use stormglass_plan::plan::Plan;
 
 use super::blame_search::{describe, importance};
 use super::{Blame, Decided, FailureRate, FaultImpact, ForkMode, Forks, Moment};
-use crate::explain::single_check::continue_single_check;
 use crate::explain::timeline;
 use crate::prepare::Trial;
-use crate::run::copies::{Copies, at, on_fitting_thread, varied_from};
+use crate::run::copies::{at, on_fitting_thread, varied_from};
 use crate::run::panics::catch_panic;
+use crate::trying::{Runner, Start, Try};
 
 /// The default effort is as many forks as this many questions take.
 const QUESTIONS: u64 = 12;
@@ -31,7 +31,7 @@ pub(crate) struct CostlyBlame<'b> {
     trial: &'b Trial,
     check: &'b str,
     forks: &'b Forks<'b>,
-    copies: &'b mut Copies,
+    runner: &'b mut Runner,
     /// The last moment before the first operation or fault.
     start: Time,
     /// What can be decisive, up to the violation.
@@ -51,11 +51,11 @@ impl<'b> CostlyBlame<'b> {
         check: &'b str,
         violated: Option<Time>,
         forks: &'b Forks<'b>,
-        copies: &'b mut Copies,
+        runner: &'b mut Runner,
     ) -> CostlyBlame<'b> {
         let first = varied_from(&trial.plan).min(violated.unwrap_or(Time::MAX));
         let start = Time::from_nanos(first.as_nanos().saturating_sub(1));
-        let (notable, began) = on_fitting_thread(trial, copies, |copies| {
+        let (notable, began) = on_fitting_thread(trial, &mut runner.hosts, |copies| {
             let mut began = vec![None; trial.plan.faults.len()];
             let Ok(mut run) = catch_panic(|| at(trial, start, copies)) else {
                 return (Vec::new(), began);
@@ -74,7 +74,7 @@ impl<'b> CostlyBlame<'b> {
             (records, began)
         });
         let left = forks.effort.of(forks.min * QUESTIONS);
-        CostlyBlame { trial, check, forks, copies, start, notable, began, left, rates: Vec::new() }
+        CostlyBlame { trial, check, forks, runner, start, notable, began, left, rates: Vec::new() }
     }
 
     /// Tests every fault, and finds the decisive moment. The curve has the moments at which all forks have run.
@@ -171,17 +171,13 @@ impl<'b> CostlyBlame<'b> {
     fn fork(&mut self, trial: &Trial, after: Time, mode: ForkMode, salt: u64) -> Option<bool> {
         self.left = self.left.checked_sub(1).filter(|_| !self.forks.stop.load(Ordering::Relaxed))?;
         let check = self.check;
-        Some(on_fitting_thread(trial, self.copies, |copies| {
-            let begin = || {
-                let mut run = at(trial, after, copies);
-                run.fork(salt);
-                if mode == ForkMode::ReseededWithoutFaults {
-                    run.cancel_faults();
-                }
-                run
-            };
-            continue_single_check(trial, check, begin).violates(check)
-        }))
+        let (salt, cancels_faults) = (Some(salt), mode == ForkMode::ReseededWithoutFaults);
+        Some(
+            self.runner.run(
+                Try { salt, cancels_faults, ..Try::new(trial, check, Start::unless_zero(after)) },
+                |run| run.violates(check),
+            ),
+        )
     }
 }
 

@@ -4,12 +4,10 @@
 use std::cell::Cell;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
-use std::thread;
 
 use stormglass_core::numbered::sort_by_key;
 
-use crate::names::WORKER;
-use crate::threads::{Receiver, Sender, channel, spawn_in};
+use crate::trying::pool::{Hired, Pool, with_pool};
 
 /// Runs the forks of one thread.
 pub(crate) trait Worker<Request> {
@@ -30,9 +28,8 @@ pub(crate) struct Fork {
 }
 
 /// Threads that wait for requests.
-pub(crate) struct ForkPool<Request> {
-    senders: Vec<Sender<Arc<Batch<Request>>>>,
-    done: Receiver<Vec<(u64, Fork)>>,
+pub(crate) struct ForkPool<'p, Request> {
+    threads: &'p Pool<Arc<Batch<Request>>, Vec<(u64, Fork)>>,
     /// How much work may still be done.
     budget: Cell<u64>,
 }
@@ -58,28 +55,13 @@ pub(crate) fn with_fork_pool<Request: Send + Sync + 'static, W: Worker<Request>,
     work: u64,
     stop: &AtomicBool,
     worker: &(dyn Fn() -> W + Sync),
-    main: impl FnOnce(&ForkPool<Request>) -> R,
+    main: impl FnOnce(&ForkPool<'_, Request>) -> R,
 ) -> R {
-    thread::scope(|scope| {
-        let (results, done) = channel();
-        let mut senders = Vec::new();
-        for _ in 0..jobs.max(1) {
-            let (sender, batches) = channel::<Arc<Batch<Request>>>();
-            senders.push(sender);
-            let results = results.clone();
-            let work = move || {
-                let mut worker = worker();
-                for batch in batches {
-                    if !results.send(batch.work(&mut worker, stop)) {
-                        return;
-                    }
-                }
-            };
-            spawn_in(scope, thread::Builder::new().name(WORKER.to_owned()), Box::new(work));
-        }
-        drop(results);
-        main(&ForkPool { senders, done, budget: Cell::new(work) })
-    })
+    let hire = || -> Hired<'_, Arc<Batch<Request>>, _> {
+        let mut worker = worker();
+        Box::new(move |batch| batch.work(&mut worker, stop))
+    };
+    with_pool(jobs.max(1), &hire, |threads| main(&ForkPool { threads, budget: Cell::new(work) }))
 }
 
 impl<Request> Batch<Request> {
@@ -106,7 +88,7 @@ impl<Request> Batch<Request> {
     }
 }
 
-impl<Request: Send + Sync + 'static> ForkPool<Request> {
+impl<Request: Send + Sync + 'static> ForkPool<'_, Request> {
     /// Counts how many forks with the salts `from + 1` to `last` pass, up to `max_passes`. Returns `None` if the
     /// remaining work is not sufficient.
     pub(crate) fn count_passes(
@@ -125,12 +107,7 @@ impl<Request: Send + Sync + 'static> ForkPool<Request> {
             passed: AtomicU64::new(0),
             work: AtomicU64::new(0),
         });
-        let running = self.senders.iter().filter(|sender| sender.send(batch.clone())).count();
-        let mut forks = Vec::new();
-        for _ in 0..running {
-            // A missing result means that a thread panicked. The thread scope reports the panic.
-            forks.extend(self.done.receive()?);
-        }
+        let mut forks = Vec::from_iter(self.threads.start(std::iter::repeat(batch)).flatten());
         // Salts are assigned in order, so none is missing. Forks are counted in this order, as if one thread had run
         // them. Forks that ran in parallel beyond the result are ignored.
         sort_by_key(&mut forks, |(salt, _)| *salt);

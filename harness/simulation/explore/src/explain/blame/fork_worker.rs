@@ -9,15 +9,14 @@ use std::sync::Arc;
 use stormglass_core::time::Time;
 use stormglass_plan::engine::Tracing;
 use stormglass_plan::plan::Plan;
-use stormglass_plan::probe::{ForkPoint, Probe};
 use stormglass_subject::Simulation;
 
 use super::ForkMode;
 use super::fork_pool::{Fork, Worker};
-use crate::explain::single_check::{continue_single_check, run_on_other_engine};
 use crate::prepare::Trial;
 use crate::run::fresh_thread;
 use crate::run::panics::catch_panic;
+use crate::trying::{Runner, Start, Tried, Try};
 
 /// The largest number of copies along the run, for all threads together …
 const COPIES: usize = 8;
@@ -133,33 +132,16 @@ impl Worker<ForkRequest> for ForkWorker<'_> {
     fn run(&mut self, request: &ForkRequest, salt: u64) -> Fork {
         let ForkRequest { trial, after, mode, .. } = request;
         let check = self.check;
-        if trial.setup.engine.is_some() {
-            let mut probe = Probe::default();
-            probe.fork.insert(ForkPoint::new(*after, salt)).cancels_faults =
-                *mode == ForkMode::ReseededWithoutFaults;
-            let attempted = run_on_other_engine(trial, probe);
-            return Fork { passes: !attempted.violates(check), work: attempted.work };
-        }
-        let run = |begin: &dyn Fn() -> Box<dyn Simulation>| {
-            let fork = || {
-                let mut simulation = begin();
-                simulation.fork(salt);
-                if *mode == ForkMode::ReseededWithoutFaults {
-                    simulation.cancel_faults();
-                }
-                simulation
-            };
-            let attempted = continue_single_check(trial, check, fork);
-            Fork { passes: !attempted.violates(check), work: attempted.work }
+        let (salt, cancels_faults) = (Some(salt), *mode == ForkMode::ReseededWithoutFaults);
+        let fork = Try {
+            salt,
+            cancels_faults,
+            ..Try::new(trial, check, after.map_or(Start::Beginning, Start::After))
         };
-        let repeat = || {
-            let mut simulation = start(trial);
-            after.map(|after| simulation.run_until(after));
-            simulation
-        };
+        let read = |run: Tried| Fork { passes: !run.violates(check), work: run.work };
         match &self.paused {
-            Some(paused) => run(&|| paused.simulation.copy()),
-            None => fresh_thread::run(&*trial.system, || run(&repeat)),
+            Some(paused) => read(fork.continued(Box::new(|| paused.simulation.copy()), &mut |_| {})),
+            None => Runner::default().run(fork, read),
         }
     }
 }

@@ -8,9 +8,6 @@ use std::str::FromStr;
 
 use stormglass_core::facts::Facts;
 
-/// The cost of a run besides its events: copying the plan, starting nodes, and judging the history.
-pub(crate) const RUN_COST: u64 = 100;
-
 /// The default effort, in events.
 pub(crate) const USUAL_WORK: u64 = 16_000_000;
 

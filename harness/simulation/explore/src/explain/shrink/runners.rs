@@ -1,53 +1,42 @@
-//! The threads that run candidates. They live as long as the search, because a copy of a run cannot leave its thread.
+//! Runs the candidates of the minimizer side by side.
 
 use std::cell::RefCell;
-use std::panic::{AssertUnwindSafe, catch_unwind, resume_unwind};
 use std::sync::Arc;
-use std::thread;
 
 use stormglass_plan::plan::Plan;
 
 use super::finding::Attempt;
-use crate::explain::checkpoints::{Best, Checkpoints};
-use crate::names::WORKER;
-use crate::threads::{Receiver, Sender, channel, spawn_in};
+use crate::trying::pool::{Hired, Pool, with_pool};
+use crate::trying::{Best, Runner};
 
 /// Runs one candidate. It may use the copies of earlier runs on its thread.
-pub(crate) type RunCandidate<'r> = &'r (dyn Fn(&Arc<Plan>, &mut Checkpoints) -> Attempt + Sync);
-
-type Helper = (Sender<(Arc<Plan>, Best)>, Receiver<thread::Result<Attempt>>);
+pub(crate) type RunCandidate<'r> = &'r (dyn Fn(&Arc<Plan>, &mut Runner) -> Attempt + Sync);
 
 /// The calling thread and its helpers.
 pub(crate) struct Runners<'r> {
     run: RunCandidate<'r>,
-    checkpoints: RefCell<Checkpoints>,
-    helpers: Vec<Helper>,
+    runner: RefCell<Runner>,
+    helpers: &'r Pool<(Arc<Plan>, Best), Attempt>,
 }
 
 /// Calls `search` with `jobs` threads. `own` has the copies of the calling thread.
 pub(crate) fn with_runners<T>(
     run: RunCandidate<'_>,
     jobs: usize,
-    own: &mut Checkpoints,
+    own: &mut Runner,
     search: impl FnOnce(&Runners<'_>) -> T,
 ) -> T {
-    thread::scope(|scope| {
-        let start = |_| {
-            let ((orders, candidates), (results, attempts)) = (channel(), channel());
-            let work = move || {
-                let mut checkpoints = Checkpoints::default();
-                for (plan, best) in candidates {
-                    checkpoints.follow(Some(best));
-                    results.send(catch_unwind(AssertUnwindSafe(|| run(&plan, &mut checkpoints))));
-                }
-            };
-            spawn_in(scope, thread::Builder::new().name(WORKER.to_owned()), Box::new(work));
-            (orders, attempts)
-        };
-        let checkpoints = RefCell::new(std::mem::take(own));
-        let runners = Runners { run, checkpoints, helpers: (1..jobs).map(start).collect() };
+    let hire = || -> Hired<'_, (Arc<Plan>, Best), Attempt> {
+        let mut runner = Runner::default();
+        Box::new(move |(plan, best)| {
+            runner.follow(Some(best));
+            run(&plan, &mut runner)
+        })
+    };
+    with_pool(jobs.saturating_sub(1), &hire, |helpers| {
+        let runners = Runners { run, runner: RefCell::new(std::mem::take(own)), helpers };
         let result = search(&runners);
-        *own = runners.checkpoints.take();
+        *own = runners.runner.take();
         result
     })
 }
@@ -55,9 +44,9 @@ pub(crate) fn with_runners<T>(
 impl Runners<'_> {
     /// Runs a plan on this thread.
     pub(super) fn attempt(&self, plan: &Arc<Plan>, best: Option<&Best>) -> Attempt {
-        let mut checkpoints = self.checkpoints.borrow_mut();
-        checkpoints.follow(best.cloned());
-        (self.run)(plan, &mut checkpoints)
+        let mut runner = self.runner.borrow_mut();
+        runner.follow(best.cloned());
+        (self.run)(plan, &mut runner)
     }
 
     /// Runs at most one plan on each thread, and returns their results in order.
@@ -67,17 +56,7 @@ impl Runners<'_> {
         best: &Best,
     ) -> Vec<Attempt> {
         let own = plans.next();
-        let sent = self
-            .helpers
-            .iter()
-            .zip(plans)
-            .map(|((orders, _), plan)| orders.send((plan.clone(), best.clone())));
-        let busy = sent.filter(|&is_sent| is_sent).count();
-        let mut attempts = Vec::from_iter(own.map(|plan| self.attempt(plan, Some(best))));
-        for (_, results) in &self.helpers[..busy] {
-            let result = results.receive().expect("a helper lives as long as the search");
-            attempts.push(result.unwrap_or_else(|panic| resume_unwind(panic)));
-        }
-        attempts
+        let others = self.helpers.start(plans.map(|plan| (plan.clone(), best.clone())));
+        own.map(|plan| self.attempt(plan, Some(best))).into_iter().chain(others).collect()
     }
 }

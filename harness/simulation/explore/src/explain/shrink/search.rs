@@ -17,7 +17,7 @@ use super::other_seeds::Rejected;
 use super::premise::{self, Premise};
 use super::runners::Runners;
 use super::size::Size;
-use crate::explain::checkpoints::Best;
+use crate::trying::Best;
 
 /// Makes the best plan of the search smaller or simpler.
 pub(super) type Pass = fn(&mut Search<'_>);

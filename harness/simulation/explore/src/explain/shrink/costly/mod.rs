@@ -50,14 +50,14 @@ use stormglass_plan::plan::{Plan, PlannedFault};
 
 pub(crate) use observed::Observed;
 
-use super::effort::RUN_COST;
 use super::pass::ending;
 use super::premise::Premise;
 use super::runners::with_runners;
 use super::search::{OnBest, Search};
 use super::{Attempt, EndReason, Options, Smallest};
-use crate::explain::checkpoints::Checkpoints;
 use crate::prepare::Subject;
+use crate::trying::RUN_COST;
+use crate::trying::Runner;
 use sketch::{Selection, Sketch, Style};
 use suspects::Suspects;
 use timing::{after_boot, into_gap_after_boot, with_time_to_recover};
@@ -81,8 +81,7 @@ const AIMS: usize = 3;
 const MARGINS: [Duration; 2] = [Duration::from_millis(1), Duration::from_secs(1)];
 
 /// Runs a plan, and tells what has happened. Nothing is known about a run that has panicked.
-pub(crate) type Observe<'o> =
-    &'o (dyn Fn(&Arc<Plan>, &mut Checkpoints) -> (Attempt, Option<Observed>) + Sync);
+pub(crate) type Observe<'o> = &'o (dyn Fn(&Arc<Plan>, &mut Runner) -> (Attempt, Option<Observed>) + Sync);
 
 /// A failing plan, with its system and its run.
 pub(crate) struct Failure<'f> {
@@ -102,7 +101,7 @@ pub(crate) fn shrink(
     Failure { subject, facts, plan, is_short, premise, run: (Attempt { finding, work }, observed) }: Failure<
         '_,
     >,
-    checkpoints: &mut Checkpoints,
+    runner: &mut Runner,
     options: &Options<'_>,
     on_best: OnBest<'_>,
 ) -> Option<Smallest> {
@@ -111,49 +110,31 @@ pub(crate) fn shrink(
     let started = first_success.unwrap_or(plan.timeline.end).max(plan.timeline.warm_up);
     let runs = Mutex::new(Vec::from_iter(observed.map(|observed| (plan.clone(), observed))));
     let trial = ObservingTrial { observe, original_work: work.max(1), runs };
-    with_runners(
-        &|plan, checkpoints| trial.attempt(plan, checkpoints),
-        options.jobs,
-        checkpoints,
-        |runners| {
-            let few = (plan.operations.len() as u64).clamp(*FEW_RUNS.start(), *FEW_RUNS.end());
-            let budget = RUN * if is_short { few } else { RUNS };
-            let mut search =
-                Search::with_budget(runners, plan.clone(), finding?, RUN, budget, options, on_best);
-            (search.checks, search.premise) = (CheckFacts::of(facts), premise);
-            let (tried, has_boots) = (vec![plan], boot::are_shared(facts));
-            let mut costly = CostlySearch {
-                search,
-                trial: &trial,
-                subject,
-                tried,
-                started,
-                has_boots,
-                keeps_timeline: false,
-            };
-            let has_script = costly.search.best.script.is_some();
-            if has_script {
-                super::scripted::minimize(&mut costly.search, 0);
-            } else {
-                costly.cut();
-                costly.calm_after_witness();
-                costly.single_faults();
-                costly.remove();
-            }
-            let ended = costly.search.cut_short;
-            if !has_script {
-                costly.polish(is_short);
-            }
-            let Search { best, finding, runs, cut_short, .. } = costly.search;
-            let ended = cut_short.filter(|&reason| reason == EndReason::Stopped).or(ended);
-            Some(Smallest {
-                plan: Plan::clone(&best),
-                finding,
-                runs,
-                ended: ended.unwrap_or(EndReason::Minimal),
-            })
-        },
-    )
+    with_runners(&|plan, runner| trial.attempt(plan, runner), options.jobs, runner, |runners| {
+        let few = (plan.operations.len() as u64).clamp(*FEW_RUNS.start(), *FEW_RUNS.end());
+        let budget = RUN * if is_short { few } else { RUNS };
+        let mut search = Search::with_budget(runners, plan.clone(), finding?, RUN, budget, options, on_best);
+        (search.checks, search.premise) = (CheckFacts::of(facts), premise);
+        let (tried, has_boots) = (vec![plan], boot::are_shared(facts));
+        let mut costly =
+            CostlySearch { search, trial: &trial, subject, tried, started, has_boots, keeps_timeline: false };
+        let has_script = costly.search.best.script.is_some();
+        if has_script {
+            super::scripted::minimize(&mut costly.search, 0);
+        } else {
+            costly.cut();
+            costly.calm_after_witness();
+            costly.single_faults();
+            costly.remove();
+        }
+        let ended = costly.search.cut_short;
+        if !has_script {
+            costly.polish(is_short);
+        }
+        let Search { best, finding, runs, cut_short, .. } = costly.search;
+        let ended = cut_short.filter(|&reason| reason == EndReason::Stopped).or(ended);
+        Some(Smallest { plan: Plan::clone(&best), finding, runs, ended: ended.unwrap_or(EndReason::Minimal) })
+    })
 }
 
 /// Remembers what has happened in each run, and counts its work as a share of the original run.
@@ -164,8 +145,8 @@ struct ObservingTrial<'t> {
 }
 
 impl ObservingTrial<'_> {
-    fn attempt(&self, plan: &Arc<Plan>, checkpoints: &mut Checkpoints) -> Attempt {
-        let (Attempt { finding, work }, observed) = (self.observe)(plan, checkpoints);
+    fn attempt(&self, plan: &Arc<Plan>, runner: &mut Runner) -> Attempt {
+        let (Attempt { finding, work }, observed) = (self.observe)(plan, runner);
         let mut runs = self.runs.lock().unwrap_or_else(PoisonError::into_inner);
         runs.extend(observed.map(|observed| (plan.clone(), observed)));
         let share = (work.saturating_mul(RUN) / self.original_work).clamp(RUN / 4, RUN);

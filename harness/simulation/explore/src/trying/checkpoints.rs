@@ -10,7 +10,7 @@ use stormglass_plan::plan::Plan;
 use stormglass_subject::Simulation;
 
 use crate::prepare::Trial;
-use crate::run::copies::{self, Copies, first_planned};
+use crate::run::copies::{Copies, first_planned};
 use crate::run::panics::catch_panic;
 use crate::run::{fresh_thread, watchdog};
 
@@ -30,22 +30,15 @@ pub(crate) struct Best {
 
 /// The copies of one thread.
 #[derive(Default)]
-pub(crate) struct Checkpoints {
+pub(super) struct Checkpoints {
     best: Option<Best>,
     /// Runs that could continue with the best plan, each with the plan that it follows, in order of time.
     copies: Vec<(Arc<Plan>, Box<dyn Simulation>)>,
-    /// Those of real programs. They also stay if they have left the way of the best plan, because other candidates begin alike.
-    pub(crate) hosts: Copies,
 }
 
 impl Checkpoints {
-    /// For a system of real programs.
-    pub(crate) fn of_hosts() -> Checkpoints {
-        Checkpoints { hosts: Copies::new(copies::USUAL), ..Checkpoints::default() }
-    }
-
     /// The run of real programs from the last moment that it shares with a known run; `None` if it should run from the start.
-    pub(crate) fn resume_hosts(&mut self, trial: &Trial) -> Option<Box<dyn Simulation>> {
+    pub(super) fn resume_hosts(&self, trial: &Trial, hosts: &mut Copies) -> Option<Box<dyn Simulation>> {
         let (plan, end) = (&*trial.plan, trial.plan.timeline.end);
         let (first, booted) = (first_planned(plan), plan.boot.as_ref().map(|boot| boot.until));
         let mut pauses = match &self.best {
@@ -56,11 +49,11 @@ impl Checkpoints {
         pauses.extend(booted);
         pauses.sort_unstable();
         let _watched = watchdog::watch(trial);
-        self.hosts.serve(trial).then(|| catch_panic(|| self.hosts.resume(trial, &pauses, end)).ok())?
+        hosts.serve(trial).then(|| catch_panic(|| hosts.resume(trial, &pauses, end)).ok())?
     }
 
     /// Forgets the copies that have left the way of the best plan.
-    pub(crate) fn follow(&mut self, best: Option<Best>) {
+    pub(super) fn follow(&mut self, best: Option<Best>) {
         let plans = self.best.as_ref().zip(best.as_ref());
         if !plans.is_some_and(|(old, new)| Arc::ptr_eq(&old.plan, &new.plan)) {
             self.copies.retain(|(plan, copy)| {
@@ -71,7 +64,7 @@ impl Checkpoints {
     }
 
     /// The run of this trial, as far as it is the run of the best plan and has no verdict. `None` if it should run from the start.
-    pub(crate) fn resume(&mut self, trial: &Trial) -> Option<Box<dyn Simulation>> {
+    pub(super) fn resume(&mut self, trial: &Trial) -> Option<Box<dyn Simulation>> {
         let best = self.best.as_ref().filter(|best| best.cost > 2 * STRIDE)?;
         let system = &*trial.system;
         if !fresh_thread::can_run_here(system) || !fresh_thread::can_copy(system) {
