@@ -6,8 +6,8 @@ mod table;
 pub(crate) mod terminal;
 pub(crate) mod unix;
 
-use std::collections::BTreeMap;
 
+use stormglass_core::sorted::{SortedMap};
 use libc::{POLLIN, POLLOUT};
 use slab::Slab;
 
@@ -32,7 +32,7 @@ pub(crate) struct Files {
     open: Slab<OpenFile>,
     pub(crate) pipes: Slab<Pipe>,
     /// The pipe of each FIFO that is open.
-    pub(crate) fifos: BTreeMap<Ino, usize>,
+    pub(crate) fifos: SortedMap<Ino, usize>,
     pub(crate) unix: unix::Sockets,
     pub(crate) terminals: Slab<terminal::Terminal>,
     pub(crate) segments: Vec<Segment>,

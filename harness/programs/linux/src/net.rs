@@ -25,6 +25,7 @@ use std::net::{IpAddr, Ipv4Addr, Ipv6Addr, SocketAddr};
 use std::sync::Arc;
 
 pub use nix::errno::Errno;
+use stormglass_core::sorted::SortedMap;
 use slab::Slab;
 use stormglass_core::random::{CausalId, Draws, Purpose};
 use stormglass_core::time::Time;
@@ -96,7 +97,7 @@ pub struct Network {
     /// The addresses for which no host has answered, and those of connections without a route.
     unreached: BTreeSet<IpAddr>,
     /// The settings whose files programs have opened for writing, by the numbers of these files.
-    pub(crate) opened_sysctls: BTreeMap<u64, Sysctl>,
+    pub(crate) opened_sysctls: SortedMap<u64, Sysctl>,
 }
 
 #[derive(Clone, Debug)]
@@ -162,7 +163,7 @@ impl Network {
             time_wait: VecDeque::new(),
             resolver: names::Resolver::new(neighbourhood),
             unreached: BTreeSet::new(),
-            opened_sysctls: BTreeMap::new(),
+            opened_sysctls: SortedMap::new(),
         }
     }
 

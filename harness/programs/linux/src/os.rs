@@ -1,9 +1,10 @@
 //! All state of a machine, and what it reports.
 
 use std::cell::Cell;
-use std::collections::{BTreeSet, VecDeque};
+use std::collections::{VecDeque};
 use std::rc::Rc;
 
+use stormglass_core::sorted::{SortedSet};
 use stormglass_core::random::{Draws, mix};
 use stormglass_tracer::Tracer;
 
@@ -52,7 +53,7 @@ pub(crate) struct Report {
     /// The bytes that programs have written to standard output and standard error.
     pub(crate) output: u64,
     /// What has been told, so that it is told only once.
-    told: BTreeSet<String>,
+    told: SortedSet<String>,
     /// The latest one is last.
     pub(crate) obstacles: VecDeque<Obstacle>,
     /// The bytes of files for which the real computer was found to have room.

@@ -1,7 +1,7 @@
 //! The requests of HTTP that the program of a container has read, and has not begun to answer.
 
-use std::collections::{BTreeMap, BTreeSet};
 
+use stormglass_core::sorted::{SortedMap, SortedSet};
 use stormglass_core::time::Duration;
 
 use crate::clock::{Nanos, SECOND};
@@ -32,8 +32,8 @@ pub struct Unanswered {
 pub(crate) struct Requests {
     pub(crate) are_watched: bool,
     /// The line of each one, and when it was read.
-    open: BTreeMap<Socket, (Vec<u8>, Nanos)>,
-    answered: BTreeSet<Vec<u8>>,
+    open: SortedMap<Socket, (Vec<u8>, Nanos)>,
+    answered: SortedSet<Vec<u8>>,
     /// The time of the stop signal, and what was dropped since; `None` before it.
     pub(crate) stop: Option<(Nanos, Vec<Unanswered>)>,
     /// Whether the descriptors of a process that has ended are being closed.

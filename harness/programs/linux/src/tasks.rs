@@ -11,6 +11,7 @@ use std::collections::BTreeMap;
 use std::ffi::CString;
 use std::rc::Rc;
 
+use stormglass_core::sorted::{SortedMap};
 use stormglass_tracer::{Copier, Error, Loaded, Tracer};
 
 pub(crate) use exec::{load, replace_program, start_job};
@@ -37,11 +38,11 @@ pub(crate) struct Tasks {
     pub(crate) threads: BTreeMap<Id, Thread>,
     pub(crate) processes: BTreeMap<Id, Process>,
     /// Processes that have ended, until their parents wait for them.
-    pub(crate) zombies: BTreeMap<Id, (Family, Exit)>,
+    pub(crate) zombies: SortedMap<Id, (Family, Exit)>,
     /// In a container, the names of those and of some that are gone.
-    pub(crate) zombie_names: BTreeMap<Id, String>,
+    pub(crate) zombie_names: SortedMap<Id, String>,
     /// The writing end of the standard input of jobs.
-    pub(crate) inputs: BTreeMap<Job, FileId>,
+    pub(crate) inputs: SortedMap<Job, FileId>,
     /// How often a process has ended, stopped or continued.
     pub(crate) changes: u64,
     pub(crate) signals_sent: u64,
@@ -123,7 +124,7 @@ pub(crate) struct Process {
     pub(crate) time: Nanos,
     pub(crate) children_time: Nanos,
     /// The settings of `prctl` that have no effect here, by the option that sets them.
-    pub(crate) settings: BTreeMap<i32, u64>,
+    pub(crate) settings: SortedMap<i32, u64>,
 }
 
 #[derive(Clone, Copy, Debug)]

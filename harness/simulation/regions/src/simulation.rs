@@ -15,7 +15,7 @@ use stormglass_availability::span::Span;
 use stormglass_core::cluster::Cluster;
 use stormglass_core::context::Context;
 use stormglass_core::disk::CrashLoss;
-use stormglass_core::id::{Address, ClientId, NodeId};
+use stormglass_core::id::{Address, NodeId};
 use stormglass_core::random::Seed;
 use stormglass_core::system::{Client, Node, System};
 use stormglass_core::time::Time;
@@ -24,6 +24,8 @@ use stormglass_plan::engine::{Engine, Tracing};
 use stormglass_plan::fault::{Crash, Fault, Target};
 use stormglass_plan::plan::{Limits, Plan, PlannedFault, Timeline};
 use stormglass_plan::scenario::Budget;
+
+use crate::system::Settings;
 
 /// A region. It is either up or down.
 #[derive(Clone, Copy, Debug)]
@@ -40,22 +42,6 @@ impl<S: System> Client<S> for Region {
     fn on_message(&mut self, _from: Address, _message: S::Message, _cx: &mut Context<'_, S>) {}
 }
 
-impl System for Region {
-    const NAME: &'static str = "region";
-    type Node = Region;
-    type Client = Region;
-    type Message = ();
-    type Timer = ();
-    type Event = ();
-    type Op = u8;
-    type Ret = u8;
-    fn node(&self, _id: NodeId, _cluster: &Cluster) -> Region {
-        Region
-    }
-    fn client(&self, _id: ClientId, _cluster: &Cluster) -> Region {
-        Region
-    }
-}
 
 /// The length of one run.
 const CENTURY: Span = Span::from_years(100);
@@ -130,9 +116,9 @@ fn run(mut faults: Vec<PlannedFault>, nodes: usize, seed: Seed, end: Time) -> Ve
         budget: Budget::Unlimited,
         limits: Limits { events: u64::MAX },
         faults,
-        ..Plan::quiet(Region::NAME, cluster, end.since(Time::ZERO), seed)
+        ..Plan::quiet(Settings::NAME, cluster, end.since(Time::ZERO), seed)
     };
-    Kernel.run(&Region, &Arc::new(plan), Tracing::Off).downs
+    Kernel.run(&Settings::default(), &Arc::new(plan), Tracing::Off).downs
 }
 
 #[cfg(test)]

@@ -74,7 +74,7 @@ pub struct AvailabilityModel;
 /// The settings in `[params]`.
 #[derive(Clone, Debug, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "kebab-case", deny_unknown_fields, default)]
-struct Settings {
+pub(crate) struct Settings {
     /// The number of regions. All are alike.
     regions: u16,
     /// The mean operating time of a region between two failures.

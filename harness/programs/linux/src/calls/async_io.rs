@@ -1,7 +1,8 @@
 //! The asynchronous I/O of Linux. A request reads or writes at once, and completes when the syncs that it needs have ended.
 
-use std::collections::{BTreeMap, VecDeque};
+use std::collections::{VecDeque};
 
+use stormglass_core::sorted::{SortedMap};
 use nix::errno::Errno;
 use stormglass_core::disk::SyncId;
 
@@ -26,7 +27,7 @@ const HAS_COUNTER: u64 = 1;
 
 /// The contexts, by their processes and ids.
 #[derive(Clone, Debug, Default)]
-pub(crate) struct AsyncIo(BTreeMap<(Id, u64), Context>);
+pub(crate) struct AsyncIo(SortedMap<(Id, u64), Context>);
 
 #[derive(Clone, Debug, Default)]
 struct Context {
@@ -189,7 +190,7 @@ pub(crate) fn complete(os: &mut Os) {
 }
 
 pub(super) fn forget(os: &mut Os, process: Id) {
-    let contexts: Vec<_> = os.files.async_io.0.extract_if(.., |key, _| key.0 == process).collect();
+    let contexts = os.files.async_io.0.take_if(|key, _| key.0 == process);
     for request in contexts.into_iter().flat_map(|(_, context)| context.running) {
         request.counter.into_iter().chain([request.file]).for_each(|held| descriptors::release(os, held));
     }

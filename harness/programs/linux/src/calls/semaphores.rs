@@ -1,7 +1,7 @@
 //! The semaphores of System V.
 
-use std::collections::BTreeMap;
 
+use stormglass_core::sorted::{SortedMap};
 use nix::errno::Errno;
 
 use super::call::{Call, OnSignal};
@@ -16,7 +16,7 @@ const MOST_OPERATIONS: u64 = 500;
 
 /// The sets, by their ids.
 #[derive(Clone, Debug, Default)]
-pub(crate) struct Semaphores(BTreeMap<i32, Set>);
+pub(crate) struct Semaphores(SortedMap<i32, Set>);
 
 #[derive(Clone, Debug)]
 struct Set {
@@ -25,7 +25,7 @@ struct Set {
     /// Each value, with the process that has last changed it.
     values: Vec<(i32, Id)>,
     /// What the end of each process adds to each value.
-    undo: BTreeMap<(Id, usize), i32>,
+    undo: SortedMap<(Id, usize), i32>,
     /// The second of its last operation.
     operated: u64,
 }
@@ -57,7 +57,7 @@ fn get(call: &mut Call<'_>, key: i32, count: u64, flags: i32) -> Outcome {
         None if key != libc::IPC_PRIVATE && !has(libc::IPC_CREAT) => Err(Errno::ENOENT.into()),
         None if (1..=MOST_SEMAPHORES).contains(&count) => {
             let (id, values) = (call.os.tasks.new_id(), vec![(0, 0); count as usize]);
-            let set = Set { key, mode: flags as u32 & 0o777, values, undo: BTreeMap::new(), operated: 0 };
+            let set = Set { key, mode: flags as u32 & 0o777, values, undo: SortedMap::new(), operated: 0 };
             call.os.files.semaphores.0.insert(id, set);
             Ok(id as u64)
         }
@@ -141,7 +141,7 @@ fn control(call: &mut Call<'_>, id: i32, index: usize, command: i32, argument: u
 /// A process has ended.
 pub(super) fn undo(os: &mut Os, process: Id) {
     for set in os.files.semaphores.0.values_mut() {
-        for ((_, index), change) in set.undo.extract_if(.., |key, _| key.0 == process) {
+        for ((_, index), change) in set.undo.take_if( |key, _| key.0 == process) {
             set.values[index].0 = (set.values[index].0 + change).clamp(0, LARGEST);
             os.files.changes += 1;
         }

@@ -4,6 +4,7 @@ pub(crate) mod channel;
 
 use std::collections::{BTreeMap, VecDeque};
 
+use stormglass_core::sorted::{SortedMap};
 use nix::errno::Errno;
 
 use super::FileId;
@@ -31,7 +32,7 @@ pub(crate) enum Binding {
 #[derive(Clone, Debug, Default)]
 pub(crate) struct Sockets {
     all: BTreeMap<SocketId, Socket>,
-    pub(crate) bound: BTreeMap<Binding, SocketId>,
+    pub(crate) bound: SortedMap<Binding, SocketId>,
     /// The socket of `/dev/log`.
     pub(crate) log: Option<SocketId>,
     channel: Option<channel::Channel>,
@@ -274,7 +275,7 @@ pub(super) fn close(os: &mut Os, id: SocketId) {
     if let Some(peer) = socket.peer.filter(|_| loses_data).and_then(|peer| sockets.all.get_mut(&peer.id)) {
         peer.error = Some(Errno::ECONNRESET);
     }
-    for (binding, _) in sockets.bound.extract_if(.., |_, bound| *bound == id) {
+    for (binding, _) in sockets.bound.take_if( |_, bound| *bound == id) {
         if let Binding::File(ino) = binding {
             os.fs.release(ino);
         }

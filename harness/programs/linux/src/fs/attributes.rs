@@ -1,7 +1,7 @@
 //! The permissions, owners, times and extended attributes of files.
 
-use std::collections::BTreeMap;
 
+use stormglass_core::sorted::{SortedMap};
 use nix::errno::Errno;
 
 use super::acl::ACCESS;
@@ -18,7 +18,7 @@ pub(crate) struct Attributes {
     pub(crate) owners: Owners,
     /// The times of the last access, of the last modification, and of the last change of anything.
     pub(crate) times: [Nanos; 3],
-    pub(crate) extended: BTreeMap<Vec<u8>, Vec<u8>>,
+    pub(crate) extended: SortedMap<Vec<u8>, Vec<u8>>,
     /// Counts its changes, so that the later one of two records wins.
     pub(super) version: u64,
 }
@@ -35,7 +35,7 @@ pub(crate) enum Change {
 
 impl Attributes {
     pub(super) fn new(permissions: u32, owners: Owners, created: Nanos) -> Attributes {
-        Attributes { permissions, owners, times: [created; 3], extended: BTreeMap::new(), version: 0 }
+        Attributes { permissions, owners, times: [created; 3], extended: SortedMap::new(), version: 0 }
     }
 
     /// Makes a change without any check, and without a new time.

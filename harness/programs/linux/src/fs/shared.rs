@@ -3,6 +3,7 @@
 //! They are in memory and on no disk, so no fault reaches them. Hosts see each other's writes, mappings and locks at once. They get no events of
 //! inotify from each other, and cannot meet at a socket or a FIFO.
 
+use stormglass_core::sorted::{SortedMap};
 use std::collections::{BTreeMap, BTreeSet};
 use std::net::Ipv4Addr;
 
@@ -20,14 +21,14 @@ pub(crate) const fn is_shared(ino: Ino) -> bool {
 pub struct SharedFiles {
     inodes: BTreeMap<Ino, Inode>,
     /// The folder of each volume.
-    pub(super) roots: BTreeMap<String, Ino>,
+    pub(super) roots: SortedMap<String, Ino>,
     /// The containers that have started with each volume in memory, by its folder.
     pub(super) users: BTreeMap<Ino, BTreeSet<Ipv4Addr>>,
     created: Ino,
     pub(super) used: u64,
     /// Whether a file has become a real one, which processes of several hosts can map.
     pub(super) has_real_files: bool,
-    locks: BTreeMap<Ipv4Addr, Vec<Lock>>,
+    locks: SortedMap<Ipv4Addr, Vec<Lock>>,
 }
 
 impl SharedFiles {

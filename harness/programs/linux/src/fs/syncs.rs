@@ -1,9 +1,10 @@
 //! Syncs: those that programs wait for, and those that Linux does by itself after a while.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeSet;
 use std::ops::Range;
 use std::os::unix::fs::MetadataExt;
 
+use stormglass_core::sorted::{SortedMap, SortedSet};
 use nix::errno::Errno;
 use stormglass_core::disk::{DiskError, SyncId, SyncTarget};
 
@@ -19,9 +20,9 @@ const COMMITS_PER_WRITE_BACK: u32 = 6;
 #[derive(Clone, Debug, Default)]
 pub(super) struct Syncs {
     /// The syncs in progress, with their files. The names have none.
-    running: BTreeMap<SyncId, Running>,
+    running: SortedMap<SyncId, Running>,
     /// Syncs that have failed, until their callers have looked.
-    failed: BTreeSet<SyncId>,
+    failed: SortedSet<SyncId>,
     unsynced: BTreeSet<Ino>,
     /// The attributes that syncs have made durable, until they are stored.
     synced: Vec<(Ino, Attributes)>,

@@ -1,7 +1,8 @@
 //! The instances of inotify, and the events that changes of files queue in them.
 
-use std::collections::{BTreeMap, VecDeque};
+use std::collections::{VecDeque};
 
+use stormglass_core::sorted::{SortedMap};
 use nix::errno::Errno;
 use slab::Slab;
 
@@ -23,7 +24,7 @@ pub(crate) struct Watches {
 #[derive(Clone, Debug, Default)]
 struct Instance {
     /// The number and the mask of the watch of each file.
-    watches: BTreeMap<Ino, (i32, u32)>,
+    watches: SortedMap<Ino, (i32, u32)>,
     count: i32,
     queue: VecDeque<Vec<u8>>,
     edges: Edges,

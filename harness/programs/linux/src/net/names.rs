@@ -1,9 +1,9 @@
 //! The resolver that every host has at 127.0.0.11, as in Docker. It answers questions of DNS for the names of the scenario.
 
-use std::collections::BTreeMap;
 use std::net::{IpAddr, Ipv4Addr, SocketAddr};
 use std::sync::Arc;
 
+use stormglass_core::sorted::{SortedMap};
 use stormglass_core::network::LookupFault;
 use stormglass_core::random::Draws;
 
@@ -37,7 +37,7 @@ pub(super) struct Resolver {
     open: Vec<Lookup>,
     unknown: Vec<String>,
     /// The hosts that lookups have found. The value is true once the host has been reported to the machine.
-    found: BTreeMap<Ipv4Addr, bool>,
+    found: SortedMap<Ipv4Addr, bool>,
     fault: Option<LookupFault>,
     /// The answers that the fault holds back, each with its time and its receiver.
     late: Vec<(Nanos, SocketAddr, Body)>,

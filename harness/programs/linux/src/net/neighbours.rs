@@ -2,7 +2,7 @@
 //!
 //! Such an address can move. A host keeps sending to the former owner until the new one announces itself, or until its entry is stale.
 
-use std::collections::BTreeMap;
+use stormglass_core::sorted::{SortedMap};
 use std::net::{IpAddr, Ipv4Addr};
 
 use super::packet::{Body, Packet};
@@ -19,9 +19,9 @@ const MOST_WAITING: usize = 100;
 
 #[derive(Clone, Debug, Default)]
 pub(super) struct Neighbours {
-    entries: BTreeMap<IpAddr, Entry>,
+    entries: SortedMap<IpAddr, Entry>,
     /// When a packet last came from each host.
-    heard: BTreeMap<Ipv4Addr, Nanos>,
+    heard: SortedMap<Ipv4Addr, Nanos>,
 }
 
 #[derive(Clone, Debug, Default)]

@@ -4,8 +4,8 @@
 //! and rests in between, until it makes a call. The breakpoint stays for later waits in the same loop. These are only suspected, because
 //! ordinary work may use the same code. So their rests are short, and the breakpoint lasts only for a while.
 
-use std::collections::BTreeMap;
 
+use stormglass_core::sorted::{SortedMap};
 use stormglass_tracer::{Stop, Survey};
 
 use super::endless_turns::{Evidence, TurnId};
@@ -34,7 +34,7 @@ const FIRST_RESTS: Nanos = 125 * MILLISECOND;
 
 /// The busy waits of the processes of a host.
 #[derive(Clone, Debug, Default)]
-pub(crate) struct BusyWaits(BTreeMap<Id, Found>);
+pub(crate) struct BusyWaits(SortedMap<Id, Found>);
 
 #[derive(Clone, Debug, Default)]
 struct Found {

@@ -5,8 +5,8 @@
 //!
 //! A run reaches its machines only through the kernel, and they never leave its thread. So the thread holds the list during an attempt.
 
+use stormglass_core::sorted::{SortedMap};
 use std::cell::RefCell;
-use std::collections::BTreeMap;
 
 use crate::clock::Nanos;
 use crate::os::Os;
@@ -21,7 +21,7 @@ thread_local! {
 
 /// The turns of one run that never end by themselves.
 #[derive(Clone, Debug, Default)]
-pub struct EndlessTurns(BTreeMap<TurnId, Evidence>);
+pub struct EndlessTurns(SortedMap<TurnId, Evidence>);
 
 /// The boot of the machine, its time and digest at the start of a turn, and the thread.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]

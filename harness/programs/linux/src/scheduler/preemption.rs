@@ -6,9 +6,9 @@
 //!
 //! The numbers of the places depend only on the fault and the file, so minimizing can keep one of them.
 
-use std::collections::BTreeMap;
 use std::sync::Arc;
 
+use stormglass_core::sorted::{SortedMap};
 use stormglass_core::random::mix;
 use stormglass_core::system::Preemption;
 use stormglass_core::time::Duration;
@@ -49,7 +49,7 @@ pub(crate) struct Preempting {
     /// The one that a process has got last is last.
     tables: Vec<Arc<Table>>,
     /// By the program and the address.
-    places: BTreeMap<(Ino, u64), Visited>,
+    places: SortedMap<(Ino, u64), Visited>,
 }
 
 /// The places of the processes that have the same program and the same libraries at the same addresses.

@@ -1,7 +1,7 @@
 //! Signals: their actions, masks and queues, and the timers that send them. The real process never gets one.
 
-use std::collections::BTreeMap;
 
+use stormglass_core::sorted::{SortedMap};
 use libc::{SIGCHLD, SIGCONT, SIGKILL, SIGSEGV, SIGSTOP, SIGTSTP, SIGTTIN, SIGTTOU, SIGURG, SIGWINCH};
 use stormglass_tracer::arch::{Interrupted, SignalFrame};
 use stormglass_tracer::{Fault, USER};
@@ -109,12 +109,12 @@ impl Queue {
 #[derive(Clone, Debug, Default)]
 pub(crate) struct ProcessSignals {
     /// The actions that are not the default.
-    pub(crate) actions: BTreeMap<i32, Action>,
+    pub(crate) actions: SortedMap<i32, Action>,
     queue: Queue,
     /// The timers of `timer_create`, and that of `alarm`.
-    pub(crate) timers: BTreeMap<i32, Timer>,
+    pub(crate) timers: SortedMap<i32, Timer>,
     /// The timers of `setitimer` that count the time of the process, by their signal: when each is due, and its interval.
-    pub(crate) processor_timers: BTreeMap<i32, (Nanos, Nanos)>,
+    pub(crate) processor_timers: SortedMap<i32, (Nanos, Nanos)>,
 }
 
 /// The key of the timer of `alarm` and `setitimer`.

@@ -1,7 +1,7 @@
 //! What threads are doing: their calls and their stacks, as text. Looking changes nothing in the run.
 
-use std::collections::BTreeMap;
 
+use stormglass_core::sorted::{SortedMap};
 use stormglass_tracer::{Loaded, Module};
 
 use super::{Id, State};
@@ -19,7 +19,7 @@ const INNERMOST: usize = 6;
 
 /// Reads stacks, and keeps the symbols of each process that it has met.
 #[derive(Default)]
-pub(crate) struct Stacks(BTreeMap<Id, Vec<Module>>);
+pub(crate) struct Stacks(SortedMap<Id, Vec<Module>>);
 
 impl Stacks {
     pub(crate) fn of(&mut self, os: &Os, id: Id, most: usize) -> Vec<String> {

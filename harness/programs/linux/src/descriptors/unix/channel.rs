@@ -3,8 +3,9 @@
 //! A program sends words, each with a zero byte after it, and shuts down its writing. It then reads until the connection closes. If it closes the
 //! connection first, the question still arrives, and is then withdrawn.
 
-use std::collections::{BTreeMap, VecDeque};
+use std::collections::{VecDeque};
 
+use stormglass_core::sorted::{SortedMap};
 use stormglass_tracer::arch::CHANNEL;
 
 use super::{Binding, Message, OVERHEAD, SocketId};
@@ -15,7 +16,7 @@ use crate::os::Os;
 pub(crate) struct Channel {
     listener: SocketId,
     /// The connections, each with the part of its question that has arrived; `None` once that is complete.
-    open: BTreeMap<SocketId, Option<Vec<u8>>>,
+    open: SortedMap<SocketId, Option<Vec<u8>>>,
 }
 
 /// Begins to listen, if the settings ask for that.
@@ -25,7 +26,7 @@ pub(crate) fn open(os: &mut Os) {
         let listener = sockets.open(libc::SOCK_STREAM, [1, 0, 0]);
         sockets.get(listener).listening = Some((VecDeque::new(), usize::MAX));
         sockets.bound.insert(Binding::Abstract([b"\0", CHANNEL.as_bytes()].concat()), listener);
-        sockets.channel = Some(Channel { listener, open: BTreeMap::new() });
+        sockets.channel = Some(Channel { listener, open: SortedMap::new() });
     }
 }
 

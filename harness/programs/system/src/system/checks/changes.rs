@@ -1,7 +1,7 @@
 //! The check that the changes of a scenario have happened.
 
-use std::collections::BTreeMap;
 
+use stormglass_core::sorted::{SortedMap};
 use stormglass_core::counts::Counts;
 use stormglass_core::coverage::Coverage;
 use stormglass_core::evidence::Topic;
@@ -23,9 +23,9 @@ pub(super) const CHECK: &str = "changes-happen";
 #[derive(Clone)]
 pub(crate) struct ChangesHappen {
     /// The times of the changes that no node has begun, by their indexes.
-    missed: BTreeMap<usize, Time>,
+    missed: SortedMap<usize, Time>,
     /// When each unfinished change began on a node.
-    unfinished: BTreeMap<(usize, NodeId), Time>,
+    unfinished: SortedMap<(usize, NodeId), Time>,
     /// How many nodes have finished each change.
     done: Vec<usize>,
     /// Whether each change is a command, which may act at any time from its beginning. A restart acts when it ends.
@@ -41,7 +41,7 @@ impl ChangesHappen {
             Vec::from_iter(settings.changes.iter().map(|change| matches!(change.step, Step::Run(_))));
         ChangesHappen {
             missed,
-            unfinished: BTreeMap::new(),
+            unfinished: SortedMap::new(),
             done: vec![0; is_command.len()],
             is_command,
             moments: Vec::new(),

@@ -1,7 +1,7 @@
 //! Warns of threads and tasks that an uncaught exception has ended, while their program went on.
 
-use std::collections::BTreeMap;
 
+use stormglass_core::sorted::{SortedMap};
 use stormglass_core::counts::Counts;
 use stormglass_core::coverage::Coverage;
 use stormglass_core::id::NodeId;
@@ -29,9 +29,9 @@ enum Message {
 #[derive(Clone, Default)]
 pub(super) struct DeadThreads {
     /// The reports whose messages are still to come.
-    open: BTreeMap<NodeId, (Time, Message)>,
+    open: SortedMap<NodeId, (Time, Message)>,
     /// When each message first appeared.
-    messages: BTreeMap<NodeId, BTreeMap<String, Time>>,
+    messages: SortedMap<NodeId, SortedMap<String, Time>>,
 }
 
 impl DeadThreads {
@@ -66,7 +66,7 @@ impl DeadThreads {
     }
 
     pub(super) fn add_to(&self, node: NodeId, group: &str, counts: &mut Counts) {
-        for message in self.messages.get(&node).into_iter().flat_map(BTreeMap::keys) {
+        for message in self.messages.get(&node).into_iter().flat_map(SortedMap::keys) {
             let text = format!(
                 "in `{group}`, an uncaught error has ended a thread or a task, which only `never` would forbid; its message: {message}"
             );
@@ -102,7 +102,7 @@ mod tests {
     fn messages(log: &str) -> Vec<String> {
         let mut threads = DeadThreads::default();
         log.lines().for_each(|line| threads.read(Time::ZERO, NodeId(1), line));
-        threads.messages.into_values().flat_map(BTreeMap::into_keys).collect()
+        threads.messages.into_values().flatten().map(|(message, _)| message).collect()
     }
 
     #[test]

@@ -1,7 +1,8 @@
 //! Reports each exit that is no violation, with its reason and its last line.
 
-use std::collections::{BTreeMap, BTreeSet, VecDeque};
+use std::collections::{VecDeque};
 
+use stormglass_core::sorted::{SortedMap, SortedSet};
 use stormglass_core::counts::Counts;
 use stormglass_core::coverage::Coverage;
 use stormglass_core::id::Address;
@@ -19,9 +20,9 @@ const MOST_SIMILAR: usize = 4;
 
 #[derive(Clone, Default)]
 pub(super) struct ExcusedExits {
-    logs: BTreeMap<Address, VecDeque<String>>,
+    logs: SortedMap<Address, VecDeque<String>>,
     /// The last lines for each kind of exit.
-    exits: BTreeMap<String, BTreeSet<String>>,
+    exits: SortedMap<String, SortedSet<String>>,
 }
 
 impl ExcusedExits {

@@ -1,7 +1,7 @@
 //! Completes the facts of an exit or a forbidden line with what only a monitor knows: the faults, and what other nodes have done.
 
-use std::collections::BTreeSet;
 
+use stormglass_core::sorted::{SortedSet};
 use stormglass_core::coverage::Coverage;
 use stormglass_core::excuse::end_of_reaction;
 use stormglass_core::id::NodeId;
@@ -21,7 +21,7 @@ const REACTION: Duration = Duration::from_secs(5);
 pub(crate) struct Excuses {
     is_set_up: bool,
     has_changes: bool,
-    exited: BTreeSet<NodeId>,
+    exited: SortedSet<NodeId>,
     pub(crate) coverage: Coverage,
 }
 
@@ -30,7 +30,7 @@ impl Excuses {
         Excuses {
             is_set_up: false,
             has_changes: false,
-            exited: BTreeSet::new(),
+            exited: SortedSet::new(),
             coverage: Coverage::new(Coverage::EVENTS, 0, 0),
         }
     }

@@ -1,7 +1,7 @@
 //! The checks that programs become ready, and are so again after the faults.
 
-use std::collections::BTreeMap;
 
+use stormglass_core::sorted::{SortedMap};
 use stormglass_core::counts::Counts;
 use stormglass_core::coverage::Coverage;
 use stormglass_core::excuse::Harm;
@@ -32,10 +32,10 @@ pub(crate) struct BecomesReady {
     /// Whether this is the check of those failures, and not of the doubts.
     of_failures: bool,
     /// The nodes that have been ready, each with its first exit or restart since it last became so.
-    ready: BTreeMap<NodeId, Option<Time>>,
+    ready: SortedMap<NodeId, Option<Time>>,
     judged: u64,
     /// The exits of each node that `restart` has allowed, each with the time by which its start was postponed.
-    restarts: BTreeMap<NodeId, Vec<(Time, Duration)>>,
+    restarts: SortedMap<NodeId, Vec<(Time, Duration)>>,
     /// The optional nodes that could not start.
     given_up: Vec<NodeId>,
     /// Whether clients wait for every node.

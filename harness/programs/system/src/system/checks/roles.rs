@@ -1,8 +1,8 @@
 //! The check that not too many nodes have a role, and in the end not too few. It needs no client.
 
-use std::collections::BTreeMap;
 use std::sync::Arc;
 
+use stormglass_core::sorted::{SortedMap};
 use stormglass_core::coverage::Coverage;
 use stormglass_core::id::NodeId;
 use stormglass_core::monitor::{KnownFault, Monitor, View};
@@ -24,12 +24,12 @@ pub(crate) struct RolesAreBounded {
     bounds: Arc<[(Role, RoleBounds)]>,
     /// In order. A node that is down has no role.
     changes: Vec<(Time, NodeId, Option<Role>)>,
-    present: BTreeMap<NodeId, Option<Role>>,
+    present: SortedMap<NodeId, Option<Role>>,
 }
 
 impl RolesAreBounded {
     pub(crate) fn new(settings: &SystemSettings) -> RolesAreBounded {
-        RolesAreBounded { bounds: settings.roles.clone(), changes: Vec::new(), present: BTreeMap::new() }
+        RolesAreBounded { bounds: settings.roles.clone(), changes: Vec::new(), present: SortedMap::new() }
     }
 
     fn note(&mut self, at: Time, node: NodeId, role: Option<Role>) -> Verdict {
@@ -41,7 +41,7 @@ impl RolesAreBounded {
 
     /// The nodes that have a role at a time, and that are not paused.
     fn holders(&self, role: Role, at: Time, faults: &[KnownFault]) -> Vec<NodeId> {
-        let roles: BTreeMap<NodeId, Option<Role>> =
+        let roles: SortedMap<NodeId, Option<Role>> =
             self.changes.iter().take_while(|it| it.0 <= at).map(|&(_, node, role)| (node, role)).collect();
         let is_paused =
             |node| faults.iter().any(|it| it.kind == "pause" && is_active(it, at) && it.nodes.contains(node));

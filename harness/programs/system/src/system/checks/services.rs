@@ -4,9 +4,9 @@
 //! has damaged its disk, if it is restarting after a fault, a change or an allowed exit, or if `checks` turns them off.
 //! A run that ends during such a restart is no evidence for its service.
 
-use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
+use stormglass_core::sorted::{SortedMap, SortedSet};
 use stormglass_core::counts::Counts;
 use stormglass_core::coverage::Coverage;
 use stormglass_core::evidence::Topic;
@@ -35,13 +35,13 @@ pub(super) struct Services {
     exits: ExcusedExits,
     threads: DeadThreads,
     /// The jobs that have done their work.
-    finished: BTreeSet<NodeId>,
+    finished: SortedSet<NodeId>,
     /// The optional nodes that could not start.
-    given_up: BTreeSet<NodeId>,
+    given_up: SortedSet<NodeId>,
     /// How often each node has become ready.
-    starts: BTreeMap<NodeId, u32>,
+    starts: SortedMap<NodeId, u32>,
     /// The nodes that listened on a port when they became ready. After a restart, they must become ready again.
-    listeners: BTreeSet<NodeId>,
+    listeners: SortedSet<NodeId>,
     counts: Counts,
 }
 
@@ -52,10 +52,10 @@ impl Services {
             excuses: Excuses::new(),
             exits: ExcusedExits::default(),
             threads: DeadThreads::default(),
-            finished: BTreeSet::new(),
-            given_up: BTreeSet::new(),
-            starts: BTreeMap::new(),
-            listeners: BTreeSet::new(),
+            finished: SortedSet::new(),
+            given_up: SortedSet::new(),
+            starts: SortedMap::new(),
+            listeners: SortedSet::new(),
             counts: Counts::default(),
         }
     }

@@ -1,7 +1,7 @@
 //! What a report tells of programs although no check fails: what they have lacked, and what keeps checks from seeing anything.
 
-use std::collections::{BTreeMap, BTreeSet};
 
+use stormglass_core::sorted::{SortedMap, SortedSet};
 use stormglass_core::counts::Counts;
 use stormglass_core::coverage::Coverage;
 use stormglass_core::figure::Figure;
@@ -19,24 +19,24 @@ use crate::system::workloads::kind::WorkloadKind;
 #[derive(Clone, Default)]
 pub(crate) struct Warnings {
     /// How many boots of hosts have made each call, have looked up each name, and have not reached each address.
-    refused: BTreeMap<String, u32>,
-    unknown_names: BTreeMap<String, u32>,
-    unreached: BTreeMap<String, u32>,
-    synced_memory: BTreeSet<String>,
-    unread_logs: BTreeSet<String>,
-    texts: BTreeSet<String>,
+    refused: SortedMap<String, u32>,
+    unknown_names: SortedMap<String, u32>,
+    unreached: SortedMap<String, u32>,
+    synced_memory: SortedSet<String>,
+    unread_logs: SortedSet<String>,
+    texts: SortedSet<String>,
     /// Without clients, roles and health checks: whether no assertion has been evaluated either.
     lacks_judges: Option<bool>,
     /// For a test in Rust that only its clients judge: whether a host has answered one of them.
     is_answered: Option<bool>,
     set_up: Option<Time>,
     /// The items of `logs`, and whether a program has opened such a file.
-    named_logs: BTreeMap<String, bool>,
-    logging: BTreeSet<Address>,
+    named_logs: SortedMap<String, bool>,
+    logging: SortedSet<Address>,
     /// A run that ends early does not show that something never happens.
     is_finished: bool,
     /// The groups with patterns, and whether one of their nodes has logged a line.
-    patterned: BTreeMap<&'static str, bool>,
+    patterned: SortedMap<&'static str, bool>,
 }
 
 impl Warnings {
@@ -76,7 +76,7 @@ impl Warnings {
             Event::UnknownName(name) => *self.unknown_names.entry(name.clone()).or_default() += 1,
             Event::Unreached(address) => *self.unreached.entry(address.clone()).or_default() += 1,
             Event::SyncedMemory(folder) => _ = self.synced_memory.insert(folder.clone()),
-            Event::LogOpened(text) => _ = self.named_logs.entry(text.clone()).and_modify(|it| *it = true),
+            Event::LogOpened(text) => _ = self.named_logs.get_mut(text).map(|it| *it = true),
             Event::UnreadLog(log) => _ = self.unread_logs.insert(log.clone()),
             _ => {}
         }
@@ -91,7 +91,7 @@ impl Warnings {
                 Some(node)
                     if self.logging.contains(&id.into()) || node.unfinished_forbidden_line().is_some() =>
                 {
-                    _ = self.patterned.entry(node.group_name()).and_modify(|it| *it = true);
+                    _ = self.patterned.get_mut(node.group_name()).map(|it| *it = true);
                 }
                 Some(_) => {}
                 // Its group is unknown, and may have logged.

@@ -1,7 +1,7 @@
 //! What a client remembers between the operations of a queue or of logs. It outlasts a restart of the client's program.
 
-use std::collections::BTreeMap;
 
+use stormglass_core::sorted::{SortedMap};
 use serde_json::{Value, json};
 use stormglass_core::history::Outcome;
 
@@ -12,8 +12,8 @@ pub(crate) struct Consumer {
     /// The messages that its program has received and can acknowledge.
     held: Vec<u64>,
     /// For each log: the offset at which the next poll begins, and the last one that it has polled.
-    next: BTreeMap<u64, u64>,
-    polled: BTreeMap<u64, u64>,
+    next: SortedMap<u64, u64>,
+    polled: SortedMap<u64, u64>,
 }
 
 impl Consumer {
@@ -56,10 +56,10 @@ impl Consumer {
             (Operation::Ack, _) => *returned = Returned::Elements(held),
             (Operation::Commit, _) => *returned = Returned::Offsets(self.offsets(op)),
             (Operation::Rewind { .. }, _) => {
-                (self.next, self.polled, *returned) = (BTreeMap::new(), BTreeMap::new(), Returned::Done);
+                (self.next, self.polled, *returned) = (SortedMap::new(), SortedMap::new(), Returned::Done);
             }
             (Operation::Resume { .. }, Returned::Offsets(offsets)) => {
-                (self.next, self.polled) = (offsets.iter().copied().collect(), BTreeMap::new());
+                (self.next, self.polled) = (offsets.iter().copied().collect(), SortedMap::new());
             }
             (_, Returned::Messages(from, messages)) => {
                 *from = self.offsets(op).into_iter().map(|(_, offset)| offset).collect();

@@ -3,9 +3,9 @@
 //! The *set-up* ends when all nodes have been ready or have finished, and the commands in `once-ready` have run. With test commands, it ends when a
 //! program has said so and the command `first_` has run. Containers then sync their disks, as if they had run for a while.
 
-use std::collections::{BTreeMap, BTreeSet};
 use std::net::Ipv4Addr;
 
+use stormglass_core::sorted::{SortedMap, SortedSet};
 use stormglass_core::commons::{Commons, State};
 use stormglass_core::id::{Address, NodeId};
 use stormglass_files::programs::Dependency;
@@ -32,13 +32,13 @@ pub(crate) struct ClusterState {
     pub(crate) stack: Option<Box<StackState>>,
     /// It is created in the first step of a container.
     pub(super) directory: Option<Directory>,
-    reached: BTreeMap<NodeId, Reached>,
+    reached: SortedMap<NodeId, Reached>,
     /// What the healthy starts of each host looked for and did not find. It outlasts a loss of power.
-    pub(crate) harmless: BTreeMap<Address, Vec<Obstacle>>,
+    pub(crate) harmless: SortedMap<Address, Vec<Obstacle>>,
     /// The hosts that have sent data at any time.
-    pub(crate) senders: BTreeSet<Address>,
+    pub(crate) senders: SortedSet<Address>,
     /// The containers that have sent a packet during the set-up to one for whose start they have waited.
-    pub(crate) contacts: BTreeSet<(NodeId, NodeId)>,
+    pub(crate) contacts: SortedSet<(NodeId, NodeId)>,
     /// Whether a program has said that the set-up is complete.
     pub(crate) is_signalled: bool,
     pub(crate) is_set_up: bool,
@@ -188,7 +188,7 @@ pub(crate) fn wake_all(member: &Member, commons: &mut Commons) {
 /// What the programs of a run have asserted, by the kind and the message.
 #[derive(Clone, Default)]
 pub(crate) struct Assertions {
-    pub(crate) known: BTreeMap<String, Seen>,
+    pub(crate) known: SortedMap<String, Seen>,
     /// Whether an SDK has introduced itself.
     pub(crate) has_sdk: bool,
 }

@@ -1,9 +1,9 @@
 //! Which containers run, and which addresses they have.
 
-use std::collections::{BTreeMap, BTreeSet};
 use std::net::Ipv4Addr;
 use std::sync::Arc;
 
+use stormglass_core::sorted::{SortedMap, SortedSet};
 use stormglass_linux::net::{ContainerId, Running};
 
 use super::member::Member;
@@ -16,11 +16,11 @@ const BLOCKS: std::ops::RangeInclusive<u8> = 201..=254;
 pub(crate) struct Directory {
     running: Running,
     /// The latest address of each container that has moved, by the first address of its host.
-    moved: BTreeMap<Ipv4Addr, Ipv4Addr>,
+    moved: SortedMap<Ipv4Addr, Ipv4Addr>,
     /// How often the container of each host has been replaced.
-    replacements: BTreeMap<Ipv4Addr, u64>,
+    replacements: SortedMap<Ipv4Addr, u64>,
     /// The fixed addresses, and all that containers have moved to.
-    known: BTreeSet<Ipv4Addr>,
+    known: SortedSet<Ipv4Addr>,
 }
 
 impl Directory {
@@ -32,8 +32,8 @@ impl Directory {
             first.flat_map(|(index, _)| member.layout.nodes_of(index)).map(|&node| ip_of(node.into()));
         Directory {
             running: Arc::new(hosts.map(|host| (host, (host, ContainerId::new(host, 0)))).collect()),
-            replacements: BTreeMap::new(),
-            moved: BTreeMap::new(),
+            replacements: SortedMap::new(),
+            moved: SortedMap::new(),
             known: member.settings.groups.iter().flat_map(|group| group.addresses.iter().copied()).collect(),
         }
     }

@@ -3,10 +3,10 @@
 mod lines;
 mod notices;
 
-use std::collections::BTreeMap;
 use std::io;
 use std::net::Ipv4Addr;
 
+use stormglass_core::sorted::{SortedMap};
 use stormglass_core::clock::EPOCH;
 use stormglass_core::commons::Noticed;
 use stormglass_core::id::Address;
@@ -66,7 +66,7 @@ pub(crate) struct HostDriver {
     has_failed: bool,
     is_container: bool,
     /// The output after the last complete line.
-    unfinished: BTreeMap<Writer, Vec<u8>>,
+    unfinished: SortedMap<Writer, Vec<u8>>,
     log: Log,
     lines: u64,
     sent: Sent,

@@ -1,7 +1,7 @@
 //! What the hosts of a stack report to its users: their calls, their logs, whether they are well, and how the test suite has ended.
 
-use std::collections::{BTreeMap, BTreeSet};
 
+use stormglass_core::sorted::{SortedMap, SortedSet};
 use stormglass_core::id::Address;
 use stormglass_core::time::Time;
 use stormglass_linux::Exit;
@@ -20,18 +20,18 @@ pub(crate) struct StackState {
     /// The node whose step this is.
     pub(crate) current: Option<Address>,
     pub(crate) happenings: Vec<Happening>,
-    pub(crate) last_lines: BTreeMap<Address, String>,
+    pub(crate) last_lines: SortedMap<Address, String>,
     /// When the nodes have synced a file.
     pub(crate) syncs: Vec<(Time, Address)>,
     /// The nodes that wait for something, such as their next health check, and those that have done so since the set-up.
-    pub(crate) unsteady: BTreeSet<Address>,
-    pub(crate) were_unsteady: BTreeSet<Address>,
+    pub(crate) unsteady: SortedSet<Address>,
+    pub(crate) were_unsteady: SortedSet<Address>,
     /// When a caller has last tried an address that a container has left, with both of them.
     pub(crate) old_address: Option<(Time, Address, Address)>,
     pub(crate) suite: Suite,
     /// When the health check of each ready node was last judged, and when each node has exited the last two times.
-    pub(crate) probed: BTreeMap<Address, Time>,
-    exits: BTreeMap<Address, [Time; 2]>,
+    pub(crate) probed: SortedMap<Address, Time>,
+    exits: SortedMap<Address, [Time; 2]>,
 }
 
 /// Something that a node has logged or undergone.
@@ -96,7 +96,8 @@ impl StackState {
     pub(crate) fn note(&mut self, event: &Event, at: Time) {
         let Some(host) = self.current.filter(|_| self.wiretap.is_recording) else { return };
         if matches!(event, Event::Exited { .. }) {
-            self.exits.entry(host).and_modify(|it| *it = [it[1], at]).or_insert([Time::ZERO, at]);
+            let exits = self.exits.entry(host).or_insert([Time::ZERO; 2]);
+*exits = [exits[1], at];
         }
         match event {
             Event::Output(line) => {

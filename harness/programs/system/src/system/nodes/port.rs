@@ -1,7 +1,7 @@
 //! Connects the standard input and output of one node with the network, and initializes the node after each start.
 
-use std::collections::{BTreeMap, BTreeSet};
 
+use stormglass_core::sorted::{SortedMap, SortedSet};
 use serde_json::{Map, Value, json};
 use stormglass_core::figure::Figure;
 use stormglass_core::id::Address;
@@ -30,9 +30,9 @@ pub(crate) struct Port {
     /// Messages that wait for the end of a phase.
     held: Vec<(Phase, Envelope)>,
     /// The requests to services without an answer, each with the time at which it was last sent.
-    unanswered: BTreeMap<u64, (Time, Envelope)>,
+    unanswered: SortedMap<u64, (Time, Envelope)>,
     /// The ids of all requests of clients.
-    requests: BTreeSet<u64>,
+    requests: SortedSet<u64>,
     /// The number of messages to nodes and services.
     sent: u64,
 }
@@ -57,8 +57,8 @@ impl Port {
             phase: Phase::Init,
             input: String::new(),
             held: Vec::new(),
-            unanswered: BTreeMap::new(),
-            requests: BTreeSet::new(),
+            unanswered: SortedMap::new(),
+            requests: SortedSet::new(),
             sent: 0,
         })
     }

@@ -5,7 +5,7 @@
 
 mod work;
 
-use std::collections::BTreeMap;
+use stormglass_core::sorted::{SortedMap};
 use std::fs::File;
 use std::path::{Path, PathBuf};
 use std::sync::atomic::{AtomicUsize, Ordering};
@@ -52,7 +52,7 @@ pub fn writable_folder() -> io::Result<PathBuf> {
 
 /// Marks an entry as used until this process ends.
 pub(crate) fn hold(entry: &Path) {
-    static HELD: Mutex<BTreeMap<PathBuf, File>> = Mutex::new(BTreeMap::new());
+    static HELD: Mutex<SortedMap<PathBuf, File>> = Mutex::new(SortedMap::new());
     let mut held = HELD.lock().unwrap_or_else(PoisonError::into_inner);
     if !held.contains_key(entry)
         && let Ok(lock) = File::open(entry)

@@ -21,11 +21,11 @@ pub(crate) mod outdated;
 pub(crate) mod store;
 mod tree;
 
-use std::collections::BTreeMap;
 use std::fs;
 use std::path::{Path, PathBuf};
 use std::sync::{Arc, Mutex, PoisonError};
 
+use stormglass_core::sorted::{SortedMap};
 use serde::Deserialize;
 use stormglass_linux::ImageFiles;
 use stormglass_plan::problem::Problem;
@@ -65,7 +65,7 @@ impl Config {
 
 /// The image that a scenario names at `path`.
 pub(crate) fn find(written: &str, path: &str) -> Result<Arc<Image>, Problem> {
-    static KNOWN: Mutex<BTreeMap<PathBuf, Arc<Image>>> = Mutex::new(BTreeMap::new());
+    static KNOWN: Mutex<SortedMap<PathBuf, Arc<Image>>> = Mutex::new(SortedMap::new());
     let missing = |why: &str| {
         Problem::new(path, format!("the image `{written}` {why}"))
             .help("run `stormglass unpack` with the name of the scenario or plan")

@@ -1,10 +1,10 @@
 //! A halted process as the crate `gdbstub` wants it. Each request is an order to the thread of the run.
 
-use std::collections::BTreeMap;
 use std::fs::File;
 use std::os::unix::fs::FileExt;
 use std::sync::mpsc::{Sender, channel};
 
+use stormglass_core::sorted::{SortedMap};
 use gdbstub::arch::{Arch, Registers};
 use gdbstub::common::{Pid, Signal, Tid};
 use gdbstub::stub::MultiThreadStopReason;
@@ -31,12 +31,12 @@ pub(super) enum Order {
 pub(super) struct Target {
     orders: Sender<Order>,
     stepping: Option<Tid>,
-    files: BTreeMap<u32, File>,
+    files: SortedMap<u32, File>,
 }
 
 impl Target {
     pub(super) const fn new(orders: Sender<Order>) -> Target {
-        Target { orders, stepping: None, files: BTreeMap::new() }
+        Target { orders, stepping: None, files: SortedMap::new() }
     }
 
     pub(super) fn reason(&self, why: Halt) -> Reason {
