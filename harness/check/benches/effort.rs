@@ -6,7 +6,7 @@
 //! increasing limits until it is decided, so its effort is known up to a factor of two. Above [`MOST`] configurations
 //! it counts as undecided.
 //!
-//! `cargo bench -p stormglass-linearizability --bench effort` prints all rows. Words after `--` select the rows
+//! `cargo bench -p stormglass-check --bench effort` prints all rows. Words after `--` select the rows
 //! that contain all of them, and a number sets the histories per row.
 
 #![allow(clippy::print_stdout, reason = "a benchmark prints its table")]

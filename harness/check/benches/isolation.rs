@@ -4,7 +4,7 @@
 //! eight steps per transaction. The store is strictly serializable, or snapshot isolated (with write skew), or has no
 //! isolation.
 //!
-//! `cargo bench -p stormglass-isolation` prints all rows. Words after `--` select the rows that contain all of
+//! `cargo bench -p stormglass-check --bench isolation` prints all rows. Words after `--` select the rows that contain all of
 //! them.
 
 #![allow(clippy::print_stdout, reason = "a benchmark prints its table")]

@@ -4,7 +4,7 @@
 //! writes of unique values; or reads, writes and compare-and-swaps over five values. Some outcomes are unknown.
 //! Illegal histories are legal ones in which one read, after three quarters of the history, returns an old value.
 //!
-//! `cargo bench -p stormglass-linearizability` prints all rows. Words after `--` select the rows that contain all of them.
+//! `cargo bench -p stormglass-check --bench linearizability` prints all rows. Words after `--` select the rows that contain all of them.
 
 #![allow(clippy::print_stdout, reason = "a benchmark prints its table")]
 

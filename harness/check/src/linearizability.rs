@@ -27,7 +27,7 @@
 //! ```
 //!
 //! [`sequential`] checks the same without real time. [`generate`] makes random histories, legal and illegal;
-//! `stormglass-strategies` has strategies for `proptest`.
+//! `stormglass::strategies` has strategies for `proptest`.
 
 pub mod model;
 pub mod models;

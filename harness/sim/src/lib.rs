@@ -9,19 +9,41 @@
 //!
 //! Begin with a [`Sim`] of async functions. State machines implement [`System`](core::system::System), and run with [`testing::check`].
 
-pub use stormglass_async as async_nodes;
-pub use stormglass_core as core;
-pub use stormglass_plan as plan;
 pub use stormglass_threads::outside;
 
 pub mod sim;
 pub mod testing;
 
+/// Nodes and clients as async functions, and blocking code inside them.
+pub mod async_nodes {
+    pub use stormglass_async::{
+        AsyncContext, AsyncProcess, Cursor, Either, Elapsed, File, Io, JoinHandle, Journal, Race, Sleep,
+        Timeout, blocking, race, records, select,
+    };
+}
+
+/// What a system under test implements, and what its nodes, clients and monitors can use.
+pub mod core {
+    pub use stormglass_core::{
+        bug, bugs, change, clock, cluster, context, cost, coverage, disk, durable_counters, excuse, figure,
+        history, id, journal, metric, milestone, monitor, op, prelude, random, reach, real, retry, settings,
+        sorted, system, time, tolerance, trace, verdict,
+    };
+}
+
+/// Scenarios with their workloads and faults, and the plans that seeds draw from them.
+pub mod plan {
+    pub use stormglass_plan::{
+        alerts, change, count, engine, fault, hazard, kind, latency, modes, nemesis, operation, outages,
+        plan, plan_for, problem, scenario, topology, trigger, workload,
+    };
+}
+
 /// The checkers of histories.
 pub mod check {
-    pub use stormglass_check::histories::{self as histories, vacuity};
+    pub use stormglass_check::histories::{self, vacuity};
     pub use stormglass_check::linearizability::{
-        self as linearizability, KvModel, Model, linearizable, linearizable_with, model, models,
+        self, KvModel, Model, linearizable, linearizable_with, model, models,
     };
     pub use stormglass_core::{history, id, op, time, verdict};
 }

@@ -46,16 +46,31 @@
 //! | `span-filters` | log filters that name spans and fields, beyond `raft=debug,warn` |
 //! | `proptest` | strategies that generate plans and histories |
 
-pub use stormglass_async as async_nodes;
 pub use stormglass_check as check;
-pub use stormglass_core as core;
-pub use stormglass_kit as kit;
-pub use stormglass_plan as plan;
-#[cfg(feature = "programs")]
-pub use stormglass_programs as programs;
+
 #[cfg(feature = "proptest")]
 pub mod strategies;
 pub use stormglass_threads::outside;
+
+/// What systems are built from: durable logs, clients that find the leader, state machines, and parts that embed a protocol.
+pub mod kit {
+    pub use stormglass_kit::{
+        AdminAction, AdminAnswer, AdminOp, Answered, Boot, ClientTimeouts, Command, Configuration,
+        Connection, Contacts, DISK_RETRY, Digest, DigestMap, DirectorySync, DurableLog, DurableOutbox,
+        DurableRegister, Embeds, EncodedEntry, Entries, EventLog, ExactlyOnce, Group, GroupView, Groups,
+        Index, InvalidSnapshot, JoinedNames, Log, LogClient, LogEntry, LogSystem, MachineCommand,
+        MemberStatus, OperationStatus, Part, PartContext, PartMonitor, Protocol, ProtocolSettings,
+        RecoveryError, Replicated, ReplicatedNode, Response, Sequence, Setup, Snapshot, StateMachine,
+        TentativeReplies, TentativeReply, Votes, Word, bytes_as_records, commands, crc32c, digest_encoded,
+        display_as_number, embed, merge_monitors, monitors, numbers, planted_bugs, setup,
+    };
+}
+
+/// The system `programs`, which runs unmodified Linux programs.
+#[cfg(feature = "programs")]
+pub mod programs {
+    pub use stormglass_programs::subject;
+}
 
 /// What a [`SystemUnderTest`] is told about its promises, and what its closures get.
 pub mod subject {
@@ -80,6 +95,6 @@ pub use stormglass_explore::{Registry, SystemUnderTest, linearizable_kv};
 pub use stormglass_hosts::{Hosts, hosts};
 pub use stormglass_plan::scenario::Scenario;
 pub use stormglass_regions::AvailabilityModel;
-pub use stormglass_sim::{Journal, Sim, sim};
+pub use stormglass_sim::{Journal, Sim, async_nodes, core, plan, sim};
 pub use stormglass_subject::{Migrations, NameKind};
 pub use upgrade::Upgrade;

@@ -2,7 +2,6 @@
 
 use std::collections::BTreeSet;
 
-use stormglass::core::facts::Facts;
 use stormglass::plan::kind::Kind;
 use stormglass_scenarios::registry;
 
@@ -31,7 +30,7 @@ fn the_table_of_planted_bugs_has_exactly_those_of_the_shipped_systems() {
 #[test]
 fn the_table_of_conformance_has_every_fault_of_the_engines() {
     let listed = rows("harness/engines/CONFORMANCE.md");
-    let kinds = Kind::ALL.iter().filter(|kind| kind.unfit(Facts::default()).is_none());
+    let kinds = Kind::ALL.iter().filter(|kind| kind.unfit(Default::default()).is_none());
     let missing = Vec::from_iter(kinds.map(|kind| kind.name()).filter(|&name| !listed.contains(name)));
     assert!(missing.is_empty(), "run `just conformance-docs`: {missing:?}");
 }

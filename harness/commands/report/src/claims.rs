@@ -114,6 +114,12 @@ impl Claims {
             .filter_map(|(topic, name, words)| self.find(topic, name)?.is_unjudged().then_some(words))
     }
 
+    /// Whether no run has sent a request.
+    #[must_use]
+    pub fn lacks_requests(&self) -> bool {
+        self.find(Topic::Run, REQUESTS).is_some_and(Claim::is_unjudged)
+    }
+
     fn unjudged(&self, weight: Weight) -> impl Iterator<Item = &Claim> {
         self.iter().filter(move |it| it.is_unjudged() && it.weight == weight)
     }
@@ -188,4 +194,4 @@ impl Claims {
 }
 
 /// The words for a sweep without traffic.
-pub const NO_REQUEST: &str = "no request was sent";
+const NO_REQUEST: &str = "no request was sent";

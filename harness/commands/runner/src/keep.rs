@@ -67,7 +67,7 @@ impl Keeping<'_> {
                 .filter(|(first, _)| first.contains(", seed "))
                 .map_or(&old[..], |it| it.1);
             (
-                format!("{title}{}\n{rest}", plan_file::description(rest, &shape)),
+                format!("{title}{}\n{rest}", plan_file::description(&run.case, &shape)),
                 report.digest,
                 failure_page(&Failure::new(&run.scenario, report, &replay)),
             )
@@ -93,7 +93,11 @@ impl Keeping<'_> {
                 command_to_continue: command_to_continue.as_deref(),
                 ..Failure::new(&run.scenario, &report, &replay)
             };
-            (plan_file::minimized(&title, seed, &minimized), minimized.report.digest, failure_page(&failure))
+            (
+                plan_file::minimized(&run.case, &title, seed, &minimized),
+                minimized.report.digest,
+                failure_page(&failure),
+            )
         };
         let expected = match run.scenario.bug.is_some() || run.scenario.must_find_bug() {
             true => "it must still find the planted bug",

@@ -179,8 +179,8 @@ impl Minimizer<'_> {
         let minimized =
             minimize_saving(&run.case, run.seed, check, (self.effort, self.jobs), Some((file, &title)));
         let Some(minimized) = minimized.map_err(|problem| run.error(&problem))? else { return Ok(None) };
-        let saved =
-            plan_file::save(file, &plan_file::minimized(&title, seed, &minimized)).map(|()| file.to_owned());
+        let saved = plan_file::save(file, &plan_file::minimized(&run.case, &title, seed, &minimized))
+            .map(|()| file.to_owned());
         let repeat = extended(&run.replay, &shrink_options(self.effort));
         let of_file = saved.is_ok().then(|| self.caller.line_for("replay", file));
         let command_to_continue =

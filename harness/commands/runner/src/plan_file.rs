@@ -3,7 +3,7 @@
 use std::path::Path;
 
 use stormglass_core::random::Seed;
-use stormglass_explore::Minimized;
+use stormglass_explore::{Case, Minimized};
 use stormglass_files::Diagnostics;
 use stormglass_files::Source;
 
@@ -77,7 +77,7 @@ pub fn save(file: &Path, text: &str) -> Result<(), UsageError> {
 
 /// The text of a minimized plan, with comments about the failure above it. The comments begin with `title`. `seed` is
 /// the seed of the original run.
-pub fn minimized(title: &str, seed: Seed, minimized: &Minimized) -> String {
+pub fn minimized(case: &Case, title: &str, seed: Seed, minimized: &Minimized) -> String {
     let Minimized { signature, change, file, report, .. } = minimized;
     let other_seed = match report.seed == seed {
         true => String::new(),
@@ -85,12 +85,12 @@ pub fn minimized(title: &str, seed: Seed, minimized: &Minimized) -> String {
             format!("# The plan uses seed {}, because a smaller plan fails with it.\n", report.seed)
         }
     };
-    format!("{title}{}\n# {change}\n{other_seed}#\n{file}", description(file, &signature.shape))
+    format!("{title}{}\n# {change}\n{other_seed}#\n{file}", description(case, &signature.shape))
 }
 
 /// How the first line of a plan describes its failure. The `shape` of a failure of real programs can quote them, so it is left out.
-pub(crate) fn description<'s>(plan: &str, shape: &'s str) -> &'s str {
-    match plan.lines().any(|line| line == "system = \"programs\"") {
+pub(crate) fn description<'s>(case: &Case, shape: &'s str) -> &'s str {
+    match case.runs_programs() {
         true => "a replay shows the failure",
         false => shape,
     }

@@ -118,10 +118,10 @@ impl<K, V> SortedMap<K, V> {
 }
 
 impl<K: Ord, V> SortedMap<K, V> {
-/// Removes the entries that `is_taken` accepts, and returns them in order.
-pub fn take_if(&mut self, mut is_taken: impl FnMut(&K, &V) -> bool) -> Vec<(K, V)> {
- self.0.extract_if(.., |(key, value)| is_taken(key, value)).collect()
-}
+    /// Removes the entries that `is_taken` accepts, and returns them in order.
+    pub fn take_if(&mut self, mut is_taken: impl FnMut(&K, &V) -> bool) -> Vec<(K, V)> {
+        self.0.extract_if(.., |(key, value)| is_taken(key, value)).collect()
+    }
 
     /// The index of the key, or where to insert it.
     fn place<Q: Ord + ?Sized>(&self, key: &Q) -> Result<usize, usize>

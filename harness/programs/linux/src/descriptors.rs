@@ -6,10 +6,9 @@ mod table;
 pub(crate) mod terminal;
 pub(crate) mod unix;
 
-
-use stormglass_core::sorted::{SortedMap};
 use libc::{POLLIN, POLLOUT};
 use slab::Slab;
+use stormglass_core::sorted::SortedMap;
 
 pub(crate) use pipe::Pipe;
 pub(crate) use table::Table;

@@ -25,9 +25,9 @@ use std::net::{IpAddr, Ipv4Addr, Ipv6Addr, SocketAddr};
 use std::sync::Arc;
 
 pub use nix::errno::Errno;
-use stormglass_core::sorted::SortedMap;
 use slab::Slab;
 use stormglass_core::random::{CausalId, Draws, Purpose};
+use stormglass_core::sorted::SortedMap;
 use stormglass_core::time::Time;
 
 #[doc(hidden)]

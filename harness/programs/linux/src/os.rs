@@ -1,11 +1,11 @@
 //! All state of a machine, and what it reports.
 
 use std::cell::Cell;
-use std::collections::{VecDeque};
+use std::collections::VecDeque;
 use std::rc::Rc;
 
-use stormglass_core::sorted::{SortedSet};
 use stormglass_core::random::{Draws, mix};
+use stormglass_core::sorted::SortedSet;
 use stormglass_tracer::Tracer;
 
 use crate::clock::Clock;

@@ -1,6 +1,5 @@
 //! The requests of HTTP that the program of a container has read, and has not begun to answer.
 
-
 use stormglass_core::sorted::{SortedMap, SortedSet};
 use stormglass_core::time::Duration;
 

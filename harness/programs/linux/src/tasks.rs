@@ -11,7 +11,7 @@ use std::collections::BTreeMap;
 use std::ffi::CString;
 use std::rc::Rc;
 
-use stormglass_core::sorted::{SortedMap};
+use stormglass_core::sorted::SortedMap;
 use stormglass_tracer::{Copier, Error, Loaded, Tracer};
 
 pub(crate) use exec::{load, replace_program, start_job};

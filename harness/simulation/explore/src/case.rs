@@ -147,6 +147,12 @@ impl Case {
         self.system.facts().is_costly
     }
 
+    /// Whether its hosts run real programs.
+    #[must_use]
+    pub fn runs_programs(&self) -> bool {
+        self.system.facts().has_operating_system
+    }
+
     /// The plan of one seed, formatted for reading.
     ///
     /// # Errors

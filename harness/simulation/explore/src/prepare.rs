@@ -3,18 +3,19 @@
 mod checks;
 pub(crate) mod gentler;
 pub(crate) mod known;
+#[allow(missing_docs, reason = "its items are internal")]
+pub(crate) mod lab;
 mod modes;
 mod no_effect;
 mod premise;
 pub(crate) mod promise;
-pub mod real_programs;
+
 mod saved;
 mod scenario;
 pub(crate) mod search;
 pub(crate) mod searching;
-mod subject;
+pub(crate) mod subject;
 mod support;
-#[allow(missing_docs, reason = "its items are internal")]
 pub(crate) mod survey;
 mod trial;
 mod watch;

@@ -21,7 +21,7 @@ mod remarks;
 pub(crate) use remarks::Remarks;
 pub use search_counts::{Level, SearchCounts};
 
-/// The check of alerting rules, which `stormglass-alerts` adds to a case.
+/// The check of alerting rules, which an outside judge adds to a case.
 pub const ALERTS: &str = "alerts";
 
 /// The check of the bounds of all figures. Its excused cases are the runs that exceeded a bound, and passed.

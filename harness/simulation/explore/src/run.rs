@@ -35,7 +35,7 @@ const TOLD: usize = 2;
 /// What only a run with a trace has.
 pub(crate) struct Traced {
     pub(crate) events: Vec<Record>,
-    /// As [`RealPrograms::story`](crate::real_programs::RealPrograms::story).
+    /// As [`RealPrograms::story`](crate::RealPrograms::story).
     pub(crate) story: Vec<(Time, String)>,
 }
 

@@ -4,7 +4,7 @@ use stormglass_files::{Diagnostics, Source};
 use stormglass_plan::problem::Problem;
 use stormglass_plan::scenario::Scenario;
 
-use crate::prepare::real_programs::Adapted;
+use crate::prepare::subject::Adapted;
 use crate::prepare::survey::Surveyed;
 use crate::prepare::{Case, Saved, Subject};
 use crate::run::panics::catch_panic;

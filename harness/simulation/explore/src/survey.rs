@@ -9,8 +9,8 @@ use stormglass_plan::plan::Plan;
 use stormglass_plan::problem::Problem;
 
 use crate::explain::audit::run_catching_panics;
+pub use crate::prepare::lab::{Conducted, Lab, Survey};
 use crate::prepare::search::Round;
-pub use crate::prepare::survey::{Conducted, Lab, Survey};
 use crate::prepare::survey::{index_of, seed_of};
 use crate::prepare::{Case, Look, PlanSource, Trial, Watch};
 use crate::report::Report;

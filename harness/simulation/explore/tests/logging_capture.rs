@@ -27,7 +27,7 @@ fn a_log_event_is_shown_with_its_spans() {
     assert_eq!(
         lines,
         [
-            "DEBUG capture: election{term=3}: a vote from=\"n2\"",
+            "DEBUG logging_capture: election{term=3}: a vote from=\"n2\"",
             "INFO raft: election{term=3 won=true}: votes=2"
         ]
     );

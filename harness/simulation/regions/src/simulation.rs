@@ -42,7 +42,6 @@ impl<S: System> Client<S> for Region {
     fn on_message(&mut self, _from: Address, _message: S::Message, _cx: &mut Context<'_, S>) {}
 }
 
-
 /// The length of one run.
 const CENTURY: Span = Span::from_years(100);
 

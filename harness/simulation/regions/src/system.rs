@@ -16,14 +16,16 @@ use stormglass_availability::span::Span;
 use stormglass_core::bug::Bug;
 use stormglass_core::bugs;
 use stormglass_core::cluster::Cluster;
+use stormglass_core::coverage::Coverage;
 use stormglass_core::id::{ClientId, NodeId};
 use stormglass_core::op::kv::{KvOp, KvRet};
 use stormglass_core::system::System;
+use stormglass_core::time::Duration;
 use stormglass_core::verdict::{Verdict, Violation};
 use stormglass_plan::configure::configure;
 use stormglass_plan::problem::Problem;
-use stormglass_plan::scenario::Scenario;
-use stormglass_subject::{AnySystem, CheckInfo, SystemUnderTest, WholeRun};
+use stormglass_plan::scenario::{Phases, Scenario};
+use stormglass_subject::{AnySystem, CheckInfo, Judgement, SystemUnderTest, WholeRun};
 
 use crate::simulation::{Region, simulate};
 
@@ -224,7 +226,7 @@ impl System for Settings {
 impl From<AvailabilityModel> for AnySystem {
     fn from(_: AvailabilityModel) -> AnySystem {
         let tested =
-            SystemUnderTest::<Settings>::unjudged().without_vacuity().run_judged_by(CHECK, ABOUT, agrees);
+            SystemUnderTest::<Settings>::unjudged().without_vacuity().partly_judged_by(CHECK, ABOUT, agrees);
         let mut system = tested.described_by::<Settings>().erased();
         system.checks = Arc::new(|| vec![CheckInfo { name: CHECK, about: ABOUT }]);
         (system.workload, system.fit_scenario, system.engines.why_no_other) =
@@ -233,12 +235,20 @@ impl From<AvailabilityModel> for AnySystem {
     }
 }
 
-fn agrees(run: &WholeRun<'_, Settings>) -> Verdict {
+fn agrees(run: &WholeRun<'_, Settings>) -> Judgement {
+    let mut failures = 0;
     let judge = |model: Model| {
-        let seen = simulate(&model.regions, model.structure, run.plan.seed, model.observed);
-        seen.and_then(|seen| model.judge(&seen)).map_err(|why| invalid_params(&why))
+        let seen = simulate(&model.regions, model.structure, run.plan.seed, model.observed)
+            .map_err(|why| invalid_params(&why))?;
+        failures = seen.regions.iter().map(|region| region.failures).sum();
+        model.judge(&seen).map_err(|why| invalid_params(&why))
     };
-    run.system.model().and_then(judge).unwrap_or_else(|problem| Verdict::unknown(CHECK, problem.to_string()))
+    let verdict = run
+        .system
+        .model()
+        .and_then(judge)
+        .unwrap_or_else(|problem| Verdict::unknown(CHECK, problem.to_string()));
+    Judgement::new(verdict, Coverage::new("failures of regions", failures, 0))
 }
 
 fn fit_scenario(scenario: &mut Scenario) -> Result<(), Problem> {
@@ -261,6 +271,9 @@ fn fit_scenario(scenario: &mut Scenario) -> Result<(), Problem> {
     // Reject a time that is too long to simulate or too short to measure before anything runs.
     model.each.measured(model.observed, model.confidence).map_err(|why| invalid_params(&why))?;
     affordable(&model.regions, model.observed).map_err(|why| invalid_params(&why))?;
+    let none = Duration::ZERO;
+    scenario.phases =
+        Phases { warm_up: none, chaos: none, idle: none, settle: none, finish: Duration::from_millis(1) };
     scenario.checks.get_or_insert_with(|| vec![CHECK.to_owned()]);
     Ok(())
 }

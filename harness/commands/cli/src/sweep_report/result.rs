@@ -75,6 +75,11 @@ impl SweepResult {
         self.resilience.is_none() && objectives.is_some_and(|it| !it.is_empty())
     }
 
+    /// Whether all its seeds have run, and none has sent a request.
+    pub(super) fn lacks_requests(&self) -> bool {
+        self.tally.skipped == 0 && !self.tally.settled() && self.tally.claims(&self.scenario).lacks_requests()
+    }
+
     pub(super) fn outcome(&self) -> Outcome {
         self.tally.outcome(&self.scenario)
     }

@@ -6,7 +6,7 @@ use std::time::Duration;
 
 use stormglass_core::sorted::SortedMap;
 use stormglass_plan::scenario::Scenario;
-use stormglass_report::claims::NO_REQUEST;
+
 use stormglass_report::results::long_time;
 use stormglass_report::{Outcome, results_table};
 
@@ -135,7 +135,9 @@ pub(super) fn totals(
             format!("; nothing failed, but {} NOT fully checked", count(partly_checked, "scenario"))
         }
         0 if is_stopped || !omissions.is_empty() => String::new(),
-        0 if idleness.iter().any(|it| it.starts_with(NO_REQUEST)) => "; nothing failed".to_owned(),
+        0 if !idleness.is_empty() && results.iter().any(SweepResult::lacks_requests) => {
+            "; nothing failed".to_owned()
+        }
         0 => "; everything as expected".to_owned(),
         unexpected => format!("; {} NOT as expected", count(unexpected, "scenario")),
     };

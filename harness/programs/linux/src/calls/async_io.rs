@@ -1,10 +1,10 @@
 //! The asynchronous I/O of Linux. A request reads or writes at once, and completes when the syncs that it needs have ended.
 
-use std::collections::{VecDeque};
+use std::collections::VecDeque;
 
-use stormglass_core::sorted::{SortedMap};
 use nix::errno::Errno;
 use stormglass_core::disk::SyncId;
+use stormglass_core::sorted::SortedMap;
 
 use super::buffers::Buffers;
 use super::call::{Call, OnSignal};

@@ -1,8 +1,7 @@
 //! The semaphores of System V.
 
-
-use stormglass_core::sorted::{SortedMap};
 use nix::errno::Errno;
+use stormglass_core::sorted::SortedMap;
 
 use super::call::{Call, OnSignal};
 use super::{Arguments, Outcome, Wait, constants};
@@ -141,7 +140,7 @@ fn control(call: &mut Call<'_>, id: i32, index: usize, command: i32, argument: u
 /// A process has ended.
 pub(super) fn undo(os: &mut Os, process: Id) {
     for set in os.files.semaphores.0.values_mut() {
-        for ((_, index), change) in set.undo.take_if( |key, _| key.0 == process) {
+        for ((_, index), change) in set.undo.take_if(|key, _| key.0 == process) {
             set.values[index].0 = (set.values[index].0 + change).clamp(0, LARGEST);
             os.files.changes += 1;
         }

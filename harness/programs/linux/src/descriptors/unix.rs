@@ -4,8 +4,8 @@ pub(crate) mod channel;
 
 use std::collections::{BTreeMap, VecDeque};
 
-use stormglass_core::sorted::{SortedMap};
 use nix::errno::Errno;
+use stormglass_core::sorted::SortedMap;
 
 use super::FileId;
 use crate::fs::Ino;
@@ -275,7 +275,7 @@ pub(super) fn close(os: &mut Os, id: SocketId) {
     if let Some(peer) = socket.peer.filter(|_| loses_data).and_then(|peer| sockets.all.get_mut(&peer.id)) {
         peer.error = Some(Errno::ECONNRESET);
     }
-    for (binding, _) in sockets.bound.take_if( |_, bound| *bound == id) {
+    for (binding, _) in sockets.bound.take_if(|_, bound| *bound == id) {
         if let Binding::File(ino) = binding {
             os.fs.release(ino);
         }

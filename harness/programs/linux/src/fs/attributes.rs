@@ -1,8 +1,7 @@
 //! The permissions, owners, times and extended attributes of files.
 
-
-use stormglass_core::sorted::{SortedMap};
 use nix::errno::Errno;
+use stormglass_core::sorted::SortedMap;
 
 use super::acl::ACCESS;
 use super::extended::CAPABILITIES;

@@ -3,9 +3,9 @@
 //! They are in memory and on no disk, so no fault reaches them. Hosts see each other's writes, mappings and locks at once. They get no events of
 //! inotify from each other, and cannot meet at a socket or a FIFO.
 
-use stormglass_core::sorted::{SortedMap};
 use std::collections::{BTreeMap, BTreeSet};
 use std::net::Ipv4Addr;
+use stormglass_core::sorted::SortedMap;
 
 use super::{Content, FileSystem, Ino, Inode, Kind, Lock, Place};
 

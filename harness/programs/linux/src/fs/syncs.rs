@@ -4,9 +4,9 @@ use std::collections::BTreeSet;
 use std::ops::Range;
 use std::os::unix::fs::MetadataExt;
 
-use stormglass_core::sorted::{SortedMap, SortedSet};
 use nix::errno::Errno;
 use stormglass_core::disk::{DiskError, SyncId, SyncTarget};
+use stormglass_core::sorted::{SortedMap, SortedSet};
 
 use super::content::{DiskFile, PAGE};
 use super::{Attributes, Content, FileSystem, Ino, Inode, Kind, Place};

@@ -1,10 +1,10 @@
 //! The instances of inotify, and the events that changes of files queue in them.
 
-use std::collections::{VecDeque};
+use std::collections::VecDeque;
 
-use stormglass_core::sorted::{SortedMap};
 use nix::errno::Errno;
 use slab::Slab;
+use stormglass_core::sorted::SortedMap;
 
 use super::{FileSystem, Ino};
 use crate::readiness::{Edges, Readiness};

@@ -3,9 +3,9 @@
 use std::net::{IpAddr, Ipv4Addr, SocketAddr};
 use std::sync::Arc;
 
-use stormglass_core::sorted::{SortedMap};
 use stormglass_core::network::LookupFault;
 use stormglass_core::random::Draws;
+use stormglass_core::sorted::SortedMap;
 
 use super::packet::Body;
 use super::wire::Wire;

@@ -2,8 +2,8 @@
 //!
 //! Such an address can move. A host keeps sending to the former owner until the new one announces itself, or until its entry is stale.
 
-use stormglass_core::sorted::{SortedMap};
 use std::net::{IpAddr, Ipv4Addr};
+use stormglass_core::sorted::SortedMap;
 
 use super::packet::{Body, Packet};
 use super::wire::Wire;

@@ -4,8 +4,7 @@
 //! and rests in between, until it makes a call. The breakpoint stays for later waits in the same loop. These are only suspected, because
 //! ordinary work may use the same code. So their rests are short, and the breakpoint lasts only for a while.
 
-
-use stormglass_core::sorted::{SortedMap};
+use stormglass_core::sorted::SortedMap;
 use stormglass_tracer::{Stop, Survey};
 
 use super::endless_turns::{Evidence, TurnId};

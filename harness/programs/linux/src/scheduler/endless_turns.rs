@@ -5,8 +5,8 @@
 //!
 //! A run reaches its machines only through the kernel, and they never leave its thread. So the thread holds the list during an attempt.
 
-use stormglass_core::sorted::{SortedMap};
 use std::cell::RefCell;
+use stormglass_core::sorted::SortedMap;
 
 use crate::clock::Nanos;
 use crate::os::Os;

@@ -8,8 +8,8 @@
 
 use std::sync::Arc;
 
-use stormglass_core::sorted::{SortedMap};
 use stormglass_core::random::mix;
+use stormglass_core::sorted::SortedMap;
 use stormglass_core::system::Preemption;
 use stormglass_core::time::Duration;
 use stormglass_tracer::{Module, Purpose};

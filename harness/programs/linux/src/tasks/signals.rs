@@ -1,8 +1,7 @@
 //! Signals: their actions, masks and queues, and the timers that send them. The real process never gets one.
 
-
-use stormglass_core::sorted::{SortedMap};
 use libc::{SIGCHLD, SIGCONT, SIGKILL, SIGSEGV, SIGSTOP, SIGTSTP, SIGTTIN, SIGTTOU, SIGURG, SIGWINCH};
+use stormglass_core::sorted::SortedMap;
 use stormglass_tracer::arch::{Interrupted, SignalFrame};
 use stormglass_tracer::{Fault, USER};
 

@@ -1,7 +1,6 @@
 //! What threads are doing: their calls and their stacks, as text. Looking changes nothing in the run.
 
-
-use stormglass_core::sorted::{SortedMap};
+use stormglass_core::sorted::SortedMap;
 use stormglass_tracer::{Loaded, Module};
 
 use super::{Id, State};

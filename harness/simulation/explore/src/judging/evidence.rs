@@ -32,7 +32,9 @@ pub(crate) fn record(trial: &Trial, judged: &mut JudgedRun, is_accepted: bool) {
     let JudgedRun { run, outline, verdicts, streams, .. } = &*judged;
     let (incidents, mut counts) = (incidents(&trial.plan, run), Counts::default());
     let requests = outline.operations().iter().filter(|it| it.op != NO_REQUEST).count();
-    Topic::Run.claim(REQUESTS, &mut counts).judged(requests, "requests");
+    if trial.setup.subject.workload.is_some() {
+        Topic::Run.claim(REQUESTS, &mut counts).judged(requests, "requests");
+    }
     objectives::record(trial, judged, &incidents, &mut counts);
     if let Some(streams) = streams {
         let is_steady = trial.setup.written.has_steady_workload;

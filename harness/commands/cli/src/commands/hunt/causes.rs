@@ -337,7 +337,7 @@ impl Explainer<'_> {
         };
         let title =
             format!("# Minimized from {}, seed {seed}: {}: ", scenario.name, minimized.signature.check);
-        plan_file::save(&file, &plan_file::minimized(&title, seed, &minimized))?;
+        plan_file::save(&file, &plan_file::minimized(self.case, &title, seed, &minimized))?;
         let [replay, keep] =
             ["replay", "keep"].map(|command| self.app.console().caller.line_for(command, &file));
         let mut first = Report { seed, ..minimized.report.clone() };

@@ -3,9 +3,9 @@
 //! A program sends words, each with a zero byte after it, and shuts down its writing. It then reads until the connection closes. If it closes the
 //! connection first, the question still arrives, and is then withdrawn.
 
-use std::collections::{VecDeque};
+use std::collections::VecDeque;
 
-use stormglass_core::sorted::{SortedMap};
+use stormglass_core::sorted::SortedMap;
 use stormglass_tracer::arch::CHANNEL;
 
 use super::{Binding, Message, OVERHEAD, SocketId};

@@ -1,13 +1,12 @@
 //! The check that the changes of a scenario have happened.
 
-
-use stormglass_core::sorted::{SortedMap};
 use stormglass_core::counts::Counts;
 use stormglass_core::coverage::Coverage;
 use stormglass_core::evidence::Topic;
 use stormglass_core::excuse::Harm;
 use stormglass_core::id::NodeId;
 use stormglass_core::monitor::{KnownFault, Monitor, View};
+use stormglass_core::sorted::SortedMap;
 use stormglass_core::time::Time;
 use stormglass_core::verdict::Verdict;
 

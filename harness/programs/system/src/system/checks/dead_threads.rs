@@ -1,10 +1,9 @@
 //! Warns of threads and tasks that an uncaught exception has ended, while their program went on.
 
-
-use stormglass_core::sorted::{SortedMap};
 use stormglass_core::counts::Counts;
 use stormglass_core::coverage::Coverage;
 use stormglass_core::id::NodeId;
+use stormglass_core::sorted::SortedMap;
 use stormglass_core::time::{Duration, Time};
 use stormglass_explore::report::WARNED;
 

@@ -1,11 +1,11 @@
 //! Reports each exit that is no violation, with its reason and its last line.
 
-use std::collections::{VecDeque};
+use std::collections::VecDeque;
 
-use stormglass_core::sorted::{SortedMap, SortedSet};
 use stormglass_core::counts::Counts;
 use stormglass_core::coverage::Coverage;
 use stormglass_core::id::Address;
+use stormglass_core::sorted::{SortedMap, SortedSet};
 use stormglass_explore::report::WARNED;
 
 use crate::system::host::event::Event;

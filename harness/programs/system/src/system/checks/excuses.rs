@@ -1,11 +1,10 @@
 //! Completes the facts of an exit or a forbidden line with what only a monitor knows: the faults, and what other nodes have done.
 
-
-use stormglass_core::sorted::{SortedSet};
 use stormglass_core::coverage::Coverage;
 use stormglass_core::excuse::end_of_reaction;
 use stormglass_core::id::NodeId;
 use stormglass_core::monitor::View;
+use stormglass_core::sorted::SortedSet;
 use stormglass_core::time::{Duration, Time};
 
 use super::system::CheckedSystem;

@@ -1,13 +1,12 @@
 //! The checks that programs become ready, and are so again after the faults.
 
-
-use stormglass_core::sorted::{SortedMap};
 use stormglass_core::counts::Counts;
 use stormglass_core::coverage::Coverage;
 use stormglass_core::excuse::Harm;
 use stormglass_core::id::NodeId;
 use stormglass_core::monitor::{Monitor, View};
 use stormglass_core::network::TIME_TO_NOTICE;
+use stormglass_core::sorted::SortedMap;
 use stormglass_core::time::{Duration, Time};
 use stormglass_core::tolerance::Impact;
 use stormglass_core::verdict::{Verdict, Violation};

@@ -2,10 +2,10 @@
 
 use std::sync::Arc;
 
-use stormglass_core::sorted::{SortedMap};
 use stormglass_core::coverage::Coverage;
 use stormglass_core::id::NodeId;
 use stormglass_core::monitor::{KnownFault, Monitor, View};
+use stormglass_core::sorted::SortedMap;
 use stormglass_core::system::Role;
 use stormglass_core::time::Time;
 use stormglass_core::verdict::ViolationDetails;

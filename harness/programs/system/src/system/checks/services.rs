@@ -6,12 +6,12 @@
 
 use std::sync::Arc;
 
-use stormglass_core::sorted::{SortedMap, SortedSet};
 use stormglass_core::counts::Counts;
 use stormglass_core::coverage::Coverage;
 use stormglass_core::evidence::Topic;
 use stormglass_core::id::{ClientId, NodeId};
 use stormglass_core::monitor::View;
+use stormglass_core::sorted::{SortedMap, SortedSet};
 use stormglass_core::time::Time;
 use stormglass_explore::report::WARNED;
 use stormglass_files::programs::Dependency;

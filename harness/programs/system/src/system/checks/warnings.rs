@@ -1,12 +1,11 @@
 //! What a report tells of programs although no check fails: what they have lacked, and what keeps checks from seeing anything.
 
-
-use stormglass_core::sorted::{SortedMap, SortedSet};
 use stormglass_core::counts::Counts;
 use stormglass_core::coverage::Coverage;
 use stormglass_core::figure::Figure;
 use stormglass_core::id::Address;
 use stormglass_core::monitor::View;
+use stormglass_core::sorted::{SortedMap, SortedSet};
 use stormglass_core::time::Time;
 use stormglass_explore::report::WARNED;
 

@@ -1,9 +1,8 @@
 //! What a client remembers between the operations of a queue or of logs. It outlasts a restart of the client's program.
 
-
-use stormglass_core::sorted::{SortedMap};
 use serde_json::{Value, json};
 use stormglass_core::history::Outcome;
+use stormglass_core::sorted::SortedMap;
 
 use crate::system::workloads::operation::{Operation, Returned};
 

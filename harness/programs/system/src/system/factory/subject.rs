@@ -8,9 +8,9 @@ use std::sync::Arc;
 use stormglass_core::disk::Disk;
 use stormglass_core::history::History;
 use stormglass_core::time::Time;
-use stormglass_explore::Subject;
+
 use stormglass_explore::real_files::RealFiles;
-use stormglass_explore::real_programs::{Adapted, RealPrograms};
+use stormglass_explore::{Adapted, RealPrograms, Subject};
 use stormglass_files::programs::{Settings, last_change, outline, workload_name};
 use stormglass_files::{Source, variables};
 use stormglass_kernel::{Director, MonitoredRun};

@@ -5,9 +5,9 @@
 
 use std::net::Ipv4Addr;
 
-use stormglass_core::sorted::{SortedMap, SortedSet};
 use stormglass_core::commons::{Commons, State};
 use stormglass_core::id::{Address, NodeId};
+use stormglass_core::sorted::{SortedMap, SortedSet};
 use stormglass_files::programs::Dependency;
 use stormglass_linux::{Obstacle, SharedFiles};
 

@@ -6,12 +6,12 @@ mod notices;
 use std::io;
 use std::net::Ipv4Addr;
 
-use stormglass_core::sorted::{SortedMap};
 use stormglass_core::clock::EPOCH;
 use stormglass_core::commons::Noticed;
 use stormglass_core::id::Address;
 use stormglass_core::network::LookupFault;
 use stormglass_core::random::Ratio;
+use stormglass_core::sorted::SortedMap;
 use stormglass_core::system::{HostEvent, Preemption};
 use stormglass_core::time::{Duration, Time};
 use stormglass_linux::net::Packet;

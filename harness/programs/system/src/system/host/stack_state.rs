@@ -1,8 +1,7 @@
 //! What the hosts of a stack report to its users: their calls, their logs, whether they are well, and how the test suite has ended.
 
-
-use stormglass_core::sorted::{SortedMap, SortedSet};
 use stormglass_core::id::Address;
+use stormglass_core::sorted::{SortedMap, SortedSet};
 use stormglass_core::time::Time;
 use stormglass_linux::Exit;
 
@@ -97,7 +96,7 @@ impl StackState {
         let Some(host) = self.current.filter(|_| self.wiretap.is_recording) else { return };
         if matches!(event, Event::Exited { .. }) {
             let exits = self.exits.entry(host).or_insert([Time::ZERO; 2]);
-*exits = [exits[1], at];
+            *exits = [exits[1], at];
         }
         match event {
             Event::Output(line) => {

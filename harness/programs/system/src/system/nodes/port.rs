@@ -1,10 +1,9 @@
 //! Connects the standard input and output of one node with the network, and initializes the node after each start.
 
-
-use stormglass_core::sorted::{SortedMap, SortedSet};
 use serde_json::{Map, Value, json};
 use stormglass_core::figure::Figure;
 use stormglass_core::id::Address;
+use stormglass_core::sorted::{SortedMap, SortedSet};
 use stormglass_core::time::{Duration, Time};
 
 use super::topology;

@@ -5,12 +5,12 @@
 
 mod work;
 
-use stormglass_core::sorted::{SortedMap};
 use std::fs::File;
 use std::path::{Path, PathBuf};
 use std::sync::atomic::{AtomicUsize, Ordering};
 use std::sync::{Arc, Mutex, OnceLock, PoisonError};
 use std::{env, io};
+use stormglass_core::sorted::SortedMap;
 
 pub(crate) use work::{Work, remove_abandoned};
 

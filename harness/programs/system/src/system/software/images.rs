@@ -25,8 +25,8 @@ use std::fs;
 use std::path::{Path, PathBuf};
 use std::sync::{Arc, Mutex, PoisonError};
 
-use stormglass_core::sorted::{SortedMap};
 use serde::Deserialize;
+use stormglass_core::sorted::SortedMap;
 use stormglass_linux::ImageFiles;
 use stormglass_plan::problem::Problem;
 

@@ -4,7 +4,6 @@ use std::fs::File;
 use std::os::unix::fs::FileExt;
 use std::sync::mpsc::{Sender, channel};
 
-use stormglass_core::sorted::{SortedMap};
 use gdbstub::arch::{Arch, Registers};
 use gdbstub::common::{Pid, Signal, Tid};
 use gdbstub::stub::MultiThreadStopReason;
@@ -16,6 +15,7 @@ use gdbstub::target::ext::exec_file::{ExecFile, ExecFileOps};
 use gdbstub::target::ext::host_io::*;
 use gdbstub::target::ext::thread_extra_info::{ThreadExtraInfo, ThreadExtraInfoOps};
 use gdbstub::target::{TargetError, TargetResult};
+use stormglass_core::sorted::SortedMap;
 use stormglass_linux::net::Errno;
 use stormglass_linux::{Debuggee, Exit, GDB_DESCRIPTION, GDB_INSTRUCTION_POINTER, Halt};
 
