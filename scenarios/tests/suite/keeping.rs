@@ -188,7 +188,7 @@ fn an_interrupted_keep_leaves_the_file() {
 fn an_older_file_gets_nearby_runs_and_is_upgraded() {
     // With the fix, the first plan ends before anything is committed.
     for (input, code, result) in [
-        ("raft-ends-too-soon.toml", 1, ["UNDECIDED", "the check had nothing to judge"]),
+        ("raft-ends-too-soon.toml", 3, ["UNDECIDED", "the check had nothing to judge"]),
         ("raft-other-heartbeat.toml", 3, ["STALE", "has only an exact plan"]),
     ] {
         let (folder, text) = (tempdir().unwrap(), read(INPUTS, input));

@@ -149,8 +149,8 @@ fn a_plan_with_all_checks_gets_further_runs_too() {
         assert!(run(&folder, line, code).contains("no seeds could run without its scenario"));
     }
 
-    // One read cannot show this bug, but the seeds can.
-    let folder = folder_with(&whole.replace("seed = 0", "seed = 0\nbug = \"read-local-leader\""));
+    // A read cannot show this bug, but the seeds can.
+    let folder = folder_with(&whole.replace("seed = 0", "seed = 0\nbug = \"leader-counts-volatile-self\""));
     assert!(run(&folder, "replay a.toml", 1).contains("of its scenario fails"));
     assert!(run(&folder, "run --kept a.toml", 1).contains("of its scenario fails"));
 }

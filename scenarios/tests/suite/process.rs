@@ -176,7 +176,7 @@ fn signalled(words: &[&str], keys: &str, signal: &str) -> (String, String) {
         names.any(|name| name.trim() == stormglass_explore::sweep::WORKER)
     };
     while sweep.try_wait().unwrap().is_none() && !has_worker() {
-        std::thread::yield_now();
+        std::thread::sleep(std::time::Duration::from_millis(1));
     }
     Command::new("sh").args(["-c", "kill $0 $1", signal, &process]).status().unwrap();
     let output = sweep.wait_with_output().unwrap();

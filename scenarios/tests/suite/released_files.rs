@@ -27,6 +27,9 @@ const OUTDATED: &[(&str, &str)] = &[
     ("32b6899/plans/lock-bug-token-volatile-0.toml", "the bug was removed with the counter of tokens"),
 ];
 
+/// These plans were saved from scenarios that no release has shipped.
+const WITHOUT_SCENARIO: [&str; 2] = ["654261e6/plans/raft.only-1.toml", "d007551/plans/raft.rollout-1.toml"];
+
 /// The systems of the other workspaces, which this program does not contain.
 const OTHER_SYSTEMS: &[&str] = &[
     "axum",
@@ -117,6 +120,7 @@ fn every_released_plan_gives_its_recorded_result() {
     let app = App::new(registry(), library());
     let mut plans = plans("plans");
     plans.retain(|file| !OUTDATED.iter().any(|(outdated, _)| file.ends_with(outdated)));
+    plans.retain(|file| !WITHOUT_SCENARIO.iter().any(|it| file.ends_with(it)));
     if !cfg!(all(target_os = "linux", target_arch = "x86_64")) {
         plans.retain(|file| !file.file_name().unwrap().to_string_lossy().starts_with("programs."));
     }
@@ -126,6 +130,20 @@ fn every_released_plan_gives_its_recorded_result() {
     for file in plans.iter().filter(|file| fs::read_to_string(file).unwrap().contains("violated-by")) {
         let (page, status) = stormglass(&["replay", file.to_str().unwrap()]).unwrap();
         assert_eq!(status, ExitStatus::Violated, "{page}");
+    }
+}
+
+#[test]
+fn plans_without_their_scenario_run_as_recorded_and_stay_undecided() {
+    for file in WITHOUT_SCENARIO {
+        let (page, status) = stormglass(&["replay", root().join(file).to_str().unwrap()]).unwrap();
+        assert!(
+            page.contains("OK  ")
+                && page.contains("nearby runs pass")
+                && page.contains("without its scenario"),
+            "{page}"
+        );
+        assert_eq!(status, ExitStatus::Undecided);
     }
 }
 

@@ -33,7 +33,7 @@ fn all_scenarios_are_summarized_by_system() {
     `run --all` runs up to ten times as many seeds.
 
      systems  passed      bugs found    runs  operations   faults
-     regions  1 of 1      1 of 1           4           0    87093
+     regions  1 of 1      1 of 1           4           0        0
 
     2 scenarios, 4 runs, 0 s of virtual time; planted bugs found: 1 of 1; everything as expected
     ");
@@ -44,9 +44,13 @@ fn all_scenarios_are_summarized_by_system() {
 #[test]
 fn named_scenarios_have_a_row_each() {
     insta::assert_snapshot!(output(&["run", "regions"]), @"
+    claims of regions/storm
+     held  agrees  65440 failures of regions
+     `--details` shows every claim
+
      scenario                bug         seeds  operations  faults  result
-     regions/bug-complement  complement      1           0   21653  found by agrees at seed 0
-     regions/storm                           3           0   65440  ok
+     regions/bug-complement  complement      1           0       0  found by agrees at seed 0
+     regions/storm                           3           0       0  ok
 
     2 scenarios, 4 runs, 0 s of virtual time; planted bugs found: 1 of 1; everything as expected
     ");

@@ -13,7 +13,6 @@ use stormglass_explore::report::Line;
 use stormglass_explore::{Case, OutsideJudge, Report};
 use stormglass_plan::problem::Problem;
 use stormglass_plan::scenario::Scenario;
-use stormglass_subject::Simulation;
 
 use crate::alerts::check::{AlertCheck, needs_promtool};
 use crate::alerts::promtool::{INSTALL, Promtool};

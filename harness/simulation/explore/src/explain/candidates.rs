@@ -9,7 +9,7 @@ use stormglass_core::time::Time;
 use stormglass_core::verdict::Violation;
 use stormglass_plan::plan::{Plan, PlannedOperation};
 use stormglass_subject::history::Outline;
-use stormglass_subject::{ClientHistory, FinishedRun, Simulation};
+use stormglass_subject::{ClientHistory, FinishedRun};
 
 use super::cause::OutageCause;
 use super::shrink::costly::Observed;

@@ -23,7 +23,7 @@ use stormglass_plan::scenario::Scenario;
 use stormglass_plan::secrets;
 use stormglass_plan::workload::Workload;
 use stormglass_subject::vocabulary::Vocabulary;
-use stormglass_subject::{AnySystem, CheckInfo, ClientHistory, Simulation};
+use stormglass_subject::{AnySystem, CheckInfo, Simulation};
 
 use super::client_death::keep_clients_alive;
 use super::programs::Programs;
