@@ -10,10 +10,10 @@ use serde::Deserialize;
 use stormglass::App;
 use stormglass::plan::scenario::Expect;
 use stormglass_cli::library::Loaded;
-use stormglass_runner::minimizing::minimize_failure;
 use stormglass_explore::Sweep;
 use stormglass_explore::shrink::{Effort, Size};
 use stormglass_report::Tally;
+use stormglass_runner::minimizing::minimize_failure;
 
 const FINDINGS: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/findings.toml");
 /// The minimized plans are saved here, for `replay`.

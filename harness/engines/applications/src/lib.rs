@@ -11,8 +11,6 @@
 pub mod axum;
 pub mod tonic;
 
-use std::sync::Arc;
-
 use stormglass_engine_driver::Hosted;
 use stormglass_subject::{AnySystem, linearizable_kv};
 use stormglass_turmoil::TurmoilHosts;

@@ -46,7 +46,7 @@ fn first(
     is_match: impl Fn(&Report) -> bool,
 ) -> Result<Option<(u64, String)>, Problem> {
     let mut found = None;
-    sweep.run(&*case(name, text, engine), |report| {
+    sweep.run(&case(name, text, engine), |report| {
         if !is_match(&report) {
             return ControlFlow::Continue(());
         }

@@ -85,7 +85,7 @@ pub fn run_virtual(
         return Ok(ScenarioResult::NotFound(limits.limit));
     };
     let correct_version = correct(scenario);
-    Ok(match check_seeds(&correct_version, &*self::case(&correct_version, engine)?, found.seed.0 + 1)? {
+    Ok(match check_seeds(&correct_version, &self::case(&correct_version, engine)?, found.seed.0 + 1)? {
         Ok(_) => ScenarioResult::Found(found.seed.0, found.verdict.check().to_owned()),
         Err(report) => false_alarm(report),
     })

@@ -53,7 +53,7 @@ pub fn soak(
             let turn = next.fetch_add(1, Ordering::Relaxed);
             let index = turn as usize % cases.len();
             let seed = first + turn / cases.len() as u64;
-            let report = audited(&*cases[index], Seed(seed))
+            let report = audited(&cases[index], Seed(seed))
                 .expect("a plan can be drawn for every seed of a shipped storm");
             let enough = each(&report).is_break();
             done.push((storms[index].name, report));

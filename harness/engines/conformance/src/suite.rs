@@ -62,7 +62,7 @@ impl RowSubject {
             RowSubject::Storm(name, seed) => {
                 let storm = SHIPPED.iter().find(|storm| storm.name == *name);
                 let storm = storm.expect("the suite contains only shipped storms");
-                Cell::of(&*storm.case_on(engine), *seed, None)
+                Cell::of(&storm.case_on(engine), *seed, None)
             }
             RowSubject::Bug(bug) if engine == EngineId::Tokio => run_bug_in_real_time(bug, engine, tries),
             RowSubject::Bug(bug) => match find_bug(bug, engine, BUG_SEEDS, cores()) {

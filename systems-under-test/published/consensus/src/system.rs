@@ -1,7 +1,6 @@
 //! The system, its settings and its messages.
 
 use std::fmt;
-use std::sync::Arc;
 
 use serde::{Deserialize, Serialize};
 use stormglass::core::op::kv::{KvOp, KvRet};

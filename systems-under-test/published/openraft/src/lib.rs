@@ -19,7 +19,6 @@ mod runtime;
 mod server;
 
 use std::io::Cursor;
-use std::sync::Arc;
 
 use serde::{Deserialize, Serialize};
 use stormglass::linearizable_kv;

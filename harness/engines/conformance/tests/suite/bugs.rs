@@ -8,7 +8,7 @@ use stormglass_conformance::engines::{EngineId, registry};
 
 #[test]
 fn every_planted_bug_of_raft_is_in_the_suite() {
-    let known: BTreeSet<&str> = registry().get("raft").unwrap().bugs().iter().map(|bug| bug.name).collect();
+    let known: BTreeSet<&str> = registry().get("raft").unwrap().bugs.iter().map(|bug| bug.name).collect();
     assert_eq!(BUGS.iter().map(|bug| bug.name).collect::<BTreeSet<_>>(), known);
 }
 

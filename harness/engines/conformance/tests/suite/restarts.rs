@@ -31,7 +31,7 @@ fn a_node_restarts_after_short_crashes_in_a_row() {
         for lasts in [200, 700, 1_200, 1_900, 2_100] {
             for gap in [100, 400, 1_000, 1_600] {
                 let case = case("restarts", &scenario(lasts, lasts + gap), engine);
-                let sweep = Sweep { seeds: 0..1, jobs: 1 }.run(&*case, |report| {
+                let sweep = Sweep { seeds: 0..1, jobs: 1 }.run(&case, |report| {
                     assert!(report.verdict.is_ok(), "{engine:?} {lasts} {gap}: {}", report.verdict);
                     ControlFlow::Continue(())
                 });

@@ -15,7 +15,7 @@ use stormglass_files::programs::{Settings, last_change, outline, workload_name};
 use stormglass_files::{Source, variables};
 use stormglass_kernel::{Director, MonitoredRun};
 use stormglass_plan::change::Change;
-use stormglass_plan::configure::{Configuration, SettingsSchema};
+use stormglass_plan::configure::Configuration;
 use stormglass_plan::operation::Op;
 use stormglass_plan::plan::Plan;
 use stormglass_plan::problem::Problem;
@@ -96,7 +96,7 @@ impl Tested {
         let (mut system, tested) = (self.system(&Promises::default()), self.clone());
         #[cfg(feature = "scenarios")]
         {
-            system.settings_schema = Some(SettingsSchema::of::<Settings>());
+            system.settings_schema = Some(stormglass_plan::configure::SettingsSchema::of::<Settings>());
         }
         system.workload = Some("kv");
         system.checks = Arc::new(move || {
