@@ -117,10 +117,10 @@ impl Run {
             return self.warn(&warnings, out).map(|()| ExitStatus::Undecided);
         }
         slow_build::warn(app, sweeps.iter().map(|sweep| (&sweep.loaded.scenario, &sweep.seeds)));
-        let stoppable = stop::stoppable();
+
         let kept::Judged { wrong: mut side_failures, mut stale, partly_checked } =
             self.run_kept_plans(app, &sweeps, repeated, out)?;
-        let scenarios = sweeps.len();
+        let (stoppable, scenarios) = (stop::stoppable(), sweeps.len());
         let until = if self.is_tour() && self.seeds.is_none() { Until::Judged } else { Until::Found };
         let report = SweepReport {
             app,
