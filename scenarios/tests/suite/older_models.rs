@@ -154,3 +154,39 @@ fn a_plan_with_all_checks_gets_further_runs_too() {
     assert!(run(&folder, "replay a.toml", 1).contains("of its scenario fails"));
     assert!(run(&folder, "run --kept a.toml", 1).contains("of its scenario fails"));
 }
+
+#[cfg(all(target_os = "linux", target_arch = "x86_64"))]
+#[test]
+fn seeds_run_with_both_copies_of_a_setting() {
+    let program = |words: &str| {
+        let script = format!("[ -f seen ] && echo {words}; touch seen; sync; sleep 99");
+        format!("program.s = {{ nodes = 1, never = ['^bad'], command = ['/bin/sh', '-c', '{script}'] }}\n")
+    };
+    let write = |folder: &TempDir, in_plan, in_scenario| {
+        let plan = PASSING.split_once("faults = ").unwrap().0.replace("raft", "programs");
+        let plan = plan.replace("linearizable", "no-forbidden-lines").replace("clients = 1", "clients = 0");
+        let plan = format!("{plan}faults = []\noperations = []\nparams.{}", program(in_plan));
+        fs::write(folder.path().join("a.toml"), plan).unwrap();
+        let scenario = "name = 'mine'\nabout = ''\nsystem = 'programs'\nphases.chaos = '2s'\n";
+        let fault = "fault = [{ at = '1500ms', lasts = '100ms', inject.crash.target = 'all' }]\n";
+        fs::write(
+            folder.path().join("scenarios/mine.toml"),
+            [scenario, fault, &program(in_scenario)].concat(),
+        )
+        .unwrap();
+    };
+    let folder = folder_with("");
+    write(&folder, "bad", "good");
+    assert!(run(&folder, "replay a.toml", 1).contains("with the plan's own copy of `program`"));
+    write(&folder, "good", "bad");
+    assert!(run(&folder, "replay a.toml", 1).contains("run 1 of its scenario fails"));
+    run(&folder, "keep --renew a.toml", 0);
+    run(&folder, "run --kept a.toml", 1);
+}
+
+#[test]
+fn a_plan_that_has_only_settings_keeps_them() {
+    let folder = tempdir().unwrap();
+    run(&folder, "replay regions/bug-complement --seed 0 --set params.years=10 --shrink --save a.toml", 1);
+    assert!(read(&folder, "a.toml").contains("years = 10"));
+}

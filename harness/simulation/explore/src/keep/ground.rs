@@ -19,6 +19,9 @@ use crate::run::copies::first_planned;
 /// Plans of a form are up to this much slower, or half of it faster.
 pub(super) const STRETCH: Ratio = Ratio::from_percent(30);
 
+/// These settings of real programs come from their first start, or are changed by minimizing.
+const DERIVED: [&str; 3] = ["set-up", "variables", "change"];
+
 /// The exact plan of a failure, and its scenario.
 #[derive(Clone)]
 pub(super) struct Ground {
@@ -93,6 +96,23 @@ impl Ground {
             PlanSource::Scenario(scenario) => Some(scenario),
             PlanSource::Plan(..) => None,
         }
+    }
+
+    /// The settings that the scenario writes, and of which the plan has another copy.
+    pub(super) fn differing_settings(&self) -> Vec<&String> {
+        let written = self.scenario().filter(|it| it.modes.is_empty()).into_iter().flat_map(|it| &it.params);
+        let differs = |(key, value): &(&String, _)| {
+            !DERIVED.contains(&&key[..]) && self.plan().params.get(*key).is_some_and(|own| own != *value)
+        };
+        written.filter(differs).map(|(key, _)| key).collect()
+    }
+
+    /// The ground for seeds that take these settings from the scenario; `None` if there are none.
+    pub(super) fn without_differing_settings(&self) -> Option<Ground> {
+        let differing = Some(self.differing_settings()).filter(|it| !it.is_empty())?;
+        let mut plan = self.plan().clone();
+        plan.params.retain(|key, _| differing.iter().all(|it| *it != key));
+        Some(Ground { exact: self.exact.with_times(plan.into()), ..self.clone() })
     }
 
     pub(super) fn is_costly(&self) -> bool {

@@ -92,7 +92,12 @@ pub(super) fn with_seeds(ground: &Ground, tested: Tested) -> Tested {
     let draw = |number| ground.draw(&form, Variant { number, boot: 0 }).ok();
     let seeds = match search(ground, FormName::Seeds, &SEEDS, &draw) {
         Ok(seeds) => seeds,
-        Err(failed) => return Tested::Variant(failed),
+        Err(mut failed) => {
+            let own =
+                Vec::from_iter(ground.differing_settings().iter().map(|key| format!("`{key}`"))).join(", ");
+            failed.name.extend((!own.is_empty()).then(|| format!(" with the plan's own copy of {own}")));
+            return Tested::Variant(failed);
+        }
     };
     let counts = format!("{counts}; {} seeds of its scenario show no violation", seeds.len());
     let exact = Runner::new(ground, 1).run(&ground.exact);
@@ -116,6 +121,18 @@ pub(super) fn with_seeds(ground: &Ground, tested: Tested) -> Tested {
         (false, Some(fact)) => undecided(counts, format!("in all of these seeds, {fact}")),
         (false, None) => Tested::Passed(Evidence { counts, stale }),
     }
+}
+
+/// A plan with its own copy of a setting shows nothing about the present one. So if no run has failed, seeds also run with that.
+pub(super) fn with_present_settings(ground: &Ground, tested: Tested) -> Tested {
+    let has_failed = matches!(tested, Tested::Exact | Tested::Variant(_));
+    let Some((ground, form)) =
+        ground.without_differing_settings().zip(ground.seeds()).filter(|_| !has_failed)
+    else {
+        return tested;
+    };
+    let draw = |number| ground.draw(&form, Variant { number, boot: 0 }).ok();
+    search(&ground, FormName::Seeds, &SEEDS, &draw).map_or_else(Tested::Variant, |_| tested)
 }
 
 const fn undecided(counts: String, why: String) -> Tested {

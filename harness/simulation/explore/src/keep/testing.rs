@@ -27,7 +27,7 @@ const CLUSTER: &str = "cluster";
 pub struct Kept {
     /// Its exact plan, with the settings that it follows.
     pub exact: Saved,
-    /// Whether it follows the settings of its scenario.
+    /// Whether it follows the settings of its scenario, and has no other copy of one.
     pub follows: bool,
     /// The settings that it has taken from its scenario, because they have changed there.
     pub followed: Vec<String>,
@@ -88,7 +88,9 @@ impl Kept {
             .as_ref()
             .is_some_and(|it| it.freedom() == Freedom::None || it.has_written_faults() && followed.len() > 1);
         followed.retain(|it| it != settings::FAULTS || needs_faults);
-        let follows = scenario.is_some() && file.as_ref().is_some_and(|it| it.follows.is_some());
+        let follows = scenario.is_some()
+            && file.as_ref().is_some_and(|it| it.follows.is_some())
+            && ground.as_ref().is_none_or(|it| it.differing_settings().is_empty());
         let is_older = source.plan_head(&[subject.name])?.is_older;
         let whole = trial
             .filter(|_| is_older && ground.is_none())
@@ -155,16 +157,15 @@ impl Kept {
     #[must_use]
     pub fn test(&self) -> Tested {
         if let Some(whole) = &self.whole {
-            return searching::test_whole_plan(whole);
+            return searching::with_present_settings(whole, searching::test_whole_plan(whole));
         }
         let tested = match self.file.as_ref().zip(self.ground.as_ref()) {
             Some((file, ground)) => self.test_forms(file, ground),
             None => searching::test_nearby(self.ground.as_ref(), self.is_older),
         };
-        match self.ground.as_ref().filter(|_| self.is_older) {
-            Some(ground) => searching::with_seeds(ground, tested),
-            None => tested,
-        }
+        let Some(ground) = &self.ground else { return tested };
+        let tested = if self.is_older { searching::with_seeds(ground, tested) } else { tested };
+        searching::with_present_settings(ground, tested)
     }
 
     /// The first seed of its scenario that fails with the same planted bug. A change of the system can move a bug to another check.

@@ -49,7 +49,8 @@ impl Premise {
     pub(crate) fn of(trial: &Trial, check: &str, finding: &Finding, failed: Option<Time>) -> Premise {
         let plan = &trial.plan;
         let is_planted = plan.bug.is_some() || plan.changes.versions.values().any(|it| it.bug.is_some());
-        if is_planted {
+        // Without faults and operations, the settings are all that a plan says.
+        if is_planted && !(plan.faults.is_empty() && plan.operations.is_empty()) {
             return Premise::default();
         }
         let (drawn, defaults) = (trial.setup.subject.drawn_settings(), trial.setup.subject.settings());
