@@ -235,7 +235,7 @@ page-test *arguments:
     "${CARGO_TARGET_DIR:-target}/debug/examples/pages" target/pages
     cargo run -q -- replay deployment/burn-rate --seed 1 --format html --output target/pages/drill.html
     cargo run -q -- replay raft/bug-read-local-leader --seed 135 --shrink --format html --output target/pages/minimized.html || test $? = 1
-    cd harness/commands/report/browser && PLAYWRIGHT_SKIP_BROWSER_DOWNLOAD=1 npm ci --silent --no-audit --no-fund && CHROMIUM="$(command -v "${CHROMIUM:-chromium}")" PAGES="$PWD/../../../target/pages" npx playwright test {{arguments}}
+    cd harness/commands/report/browser && PLAYWRIGHT_SKIP_BROWSER_DOWNLOAD=1 npm ci --silent --no-audit --no-fund && CHROMIUM="$(command -v "${CHROMIUM:-chromium}")" PAGES="$PWD/../../../../target/pages" npx playwright test {{arguments}}
 
 # Runs a sweep on a real Slurm cluster of two nodes on this machine, one of which dies. Unpacks Slurm under target.
 [group('test')]
