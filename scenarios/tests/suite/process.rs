@@ -163,6 +163,7 @@ fn an_interrupted_scenario_is_not_called_a_failure() {
 
 /// Both outputs of a command for a scenario of Raft with these keys. It gets a signal as soon as a seed runs.
 #[cfg(target_os = "linux")]
+#[allow(clippy::disallowed_methods, reason = "the process that gets the signal runs in real time")]
 fn signalled(words: &[&str], keys: &str, signal: &str) -> (String, String) {
     let folder = tempfile::tempdir().unwrap();
     let scenario = format!("name = 'long'\nabout = 'It is stopped.'\nsystem = 'raft'\n{keys}");
