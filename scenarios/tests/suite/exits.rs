@@ -50,7 +50,7 @@ fn an_excused_exit_is_reported_with_its_last_line() {
 #[test]
 fn another_uncaught_exception_needs_a_cause() {
     assert!(changed("index-error-after-disk-error", &[("pass", "raise")], 0).contains("OSError: [Errno 5]"));
-    changed("index-error-with-restart", &[("[][3]", "socket.create_connection(('127.0.0.1', 1))")], 0);
+    changed("index-error-with-restart", &[("[][3]", "socket.create_connection(('127.0.0.1', 1))")], 1);
     changed("index-error-with-restart", &[("[][3]", "raise RuntimeError('two owners')")], 1);
 }
 

@@ -16,6 +16,7 @@ mod released;
 mod secrets;
 mod several_files;
 mod stacks;
+mod verdicts;
 mod warnings;
 
 use std::fs;

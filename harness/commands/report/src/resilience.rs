@@ -83,7 +83,7 @@ impl<'r> Surveyed<'r> {
         self.warnings().into_iter().map(|(text, it)| format!("{text} (seed {})", it.seed)).collect()
     }
 
-    /// What may be intended, or could not be judged, each with the first experiment that has shown it.
+    /// What has happened only under a fault, each with the first experiment that has shown it.
     fn warnings(&self) -> Vec<(String, &'r Experiment)> {
         let mut all: Vec<(String, &Experiment)> = Vec::new();
         for row in self.rows() {

@@ -96,6 +96,7 @@ pub(crate) fn text(
         params
             .insert("stack".to_owned(), stack::table(project, suite.as_deref(), &entries, group_of)?.into());
         set(&mut scenario, "known", Some(stack::known(project)?).filter(|it| !it.is_empty()));
+        set(&mut scenario, "checks", Some(stack::checks(project)?).filter(|it| !it.is_empty()));
     } else if stack::is_written(project) {
         notes.add("`x-stormglass` does not apply, because the scenario has no table [stack]".to_owned());
     }

@@ -16,7 +16,7 @@ use crate::service::set;
 use crate::{openapi, variables};
 
 const KEY: &str = "x-stormglass";
-const KEYS: [&str; 13] = [
+const KEYS: [&str; 14] = [
     "test",
     "openapi",
     "entries",
@@ -25,6 +25,7 @@ const KEYS: [&str; 13] = [
     "databases",
     "objectives",
     "known",
+    "checks",
     "interval",
     "timeout",
     "outage",
@@ -83,7 +84,7 @@ pub(crate) fn table(
     let mut table = Table::new();
     for (key, value) in project.root.entries_of(KEY)?.iter().filter(|(_, value)| !value.is_null()) {
         match key.name() {
-            "openapi" | "test" | "known" => {}
+            "openapi" | "test" | "known" | "checks" => {}
             "databases" => {
                 let convert =
                     |(name, it): &(Node, Node)| Ok((group_of(name.name()), converted("", it, group_of)?));
@@ -144,6 +145,11 @@ pub(crate) fn known(project: &Project) -> Result<Vec<Table>> {
         Ok(table)
     };
     project.root.get(KEY).map_or(Ok(&[][..]), |it| it.items_of("known"))?.iter().map(entry).collect()
+}
+
+/// The list `checks` of the scenario.
+pub(crate) fn checks(project: &Project) -> Result<Vec<&str>> {
+    project.root.get(KEY).map_or(Ok(&[][..]), |it| it.items_of("checks"))?.iter().map(Node::text).collect()
 }
 
 /// Shows a problem of the table in `x-stormglass`; `None` if it is about something else.

@@ -49,7 +49,7 @@ pub struct Experiment {
     pub measured: Option<Measured>,
     /// By the name of each test, or of the suite if that writes no JUnit.
     pub tests: Vec<(String, TestResult)>,
-    /// What may be intended, or could not be judged.
+    /// What has happened only under its fault, and is worth a sentence.
     pub warnings: Vec<String>,
     pub story: Vec<(Time, String)>,
 }
@@ -145,16 +145,21 @@ impl ServiceFault {
     }
 }
 
+impl Loss {
+    /// Whether these are markers in a container of this service.
+    #[must_use]
+    pub fn is_in(&self, service: &str) -> bool {
+        self.place.strip_prefix(service).is_some_and(|rest| {
+            rest.is_empty() || rest.strip_prefix('-').is_some_and(|it| it.parse::<u32>().is_ok())
+        })
+    }
+}
+
 impl Measured {
     /// Whether some of the writes can be in this service, or in any. Markers in other services cannot.
     #[must_use]
     pub fn has_writes_for(&self, service: Option<&str>) -> bool {
-        let is_own = |place: &str, service| {
-            place.strip_prefix(service).is_some_and(|rest| {
-                rest.is_empty() || rest.strip_prefix('-').is_some_and(|it| it.parse::<u32>().is_ok())
-            })
-        };
-        self.losses.iter().any(|it| it.is_request || service.is_none_or(|service| is_own(&it.place, service)))
+        self.losses.iter().any(|it| it.is_request || service.is_none_or(|service| it.is_in(service)))
     }
 
     /// How many acknowledged writes are known to be lost.

@@ -31,7 +31,12 @@ fn a_dead_service_is_named() {
         ("plain.yaml", 2, "must stay in the foreground"),
         ("unhealthy.yaml", 2, "`db` is unhealthy"),
         ("nocheck.yaml", 2, "`db` has no health check"),
-        ("maxrestart.toml", 1, "no restarts left"),
+        ("maxrestart.toml", 1, "no fault explains it"),
+        (
+            r#"maxrestart.toml --set fault=[{at="8s",lasts="10ms",inject.pause.target="all"}]"#,
+            1,
+            "no restarts left",
+        ),
     ] {
         let report = run(&folder, &format!("run {file} --seeds 1 --no-shrink"), code);
         assert!(report.contains(said), "{report}");

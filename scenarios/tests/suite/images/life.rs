@@ -95,7 +95,7 @@ fn the_inputs_give_the_results_of_docker() {
         ("pidfile.yaml --seeds 2", 1, "it runs already"),
         ("tmpfs.yaml --seeds 4", 0, "tmpfs is empty at the start"),
         ("pid1.yaml --seeds 2", 0, "service app"),
-        ("kill1.toml --seeds 1", 0, "is killed by SIGTERM"),
+        ("kill1.toml --seeds 1", 1, "is killed by SIGTERM"),
         ("stop.toml --seeds 1", 0, "the last stop was clean"),
         ("stopimg.toml --seeds 1", 0, "the last stop was clean"),
         ("grace.toml", 0, "change[0]"),
@@ -111,7 +111,10 @@ fn the_inputs_give_the_results_of_docker() {
 
 #[test]
 fn process_one_follows_the_rules_of_linux() {
-    let lines = printed(&stacks(&["process-one"]), "  a: { image: 'box:1', command: process-one }", "");
+    // Only a job that is awaited may leave a process behind.
+    let services = "  a: { image: 'box:1', command: process-one }\n  \
+        b: { image: 'box:1', command: httpd, depends_on: { a: { condition: service_completed_successfully } } }";
+    let lines = printed(&stacks(&["process-one"]), services, "");
     assert_eq!(String::from_iter(lines.iter().map(|line| format!("> {line}\n"))), OF_PROCESS_ONE);
 }
 

@@ -161,7 +161,7 @@ fn reports_show_what_programs_say_around_the_secrets() {
     }
     let report = project.run("run compose.yaml --set seeds=1 --html out/pages", &[1]);
     let words = Vec::from_iter(report.split_whitespace()).join(" ");
-    assert!(words.contains("is not sent: 500 spoken *** postgres://app:***@store/shop"), "{report}");
+    assert!(words.contains("gets 500 spoken *** postgres://app:***@store/shop"), "{report}");
     assert!(project.search_files().contains(".html"));
 }
 

@@ -142,14 +142,16 @@ fn each_mistake_violates_its_check_without_an_assertion() {
 
 #[test]
 #[ignore = "runs many real processes: just servers-test"]
-fn lost_writes_are_a_warning_until_an_objective_forbids_them() {
+fn lost_writes_are_counted_and_compared() {
     let folder = stack();
-    let found = report(&folder, "BUG=no-sync", "", 0);
+    let found = report(&folder, "BUG=no-sync", "", 1);
+    assert_eq!(checks(&found), ["writes-kept"]);
     let lost = |fault| cell(&found, "store", fault)["measured"]["lost-writes"].as_u64().unwrap();
     assert!(lost("power-loss") > 0 && lost("killed") == 0);
+
     assert!(found["resilience"]["warnings"].to_string().contains("are lost when `store` is without power"));
     // After this loss, new items get the numbers of the old ones.
-    let counted = report(&folder, "BUG=counts", "--set stack.tries=0 --set nemesis.faults=[\"slow\"]", 0);
+    let counted = report(&folder, "BUG=counts", "--set stack.tries=0 --set nemesis.faults=[\"slow\"]", 1);
     assert!(
         cell(&counted, "store", "power-loss")["measured"]["lost-writes"].as_u64() >= Some(lost("power-loss"))
     );
@@ -160,7 +162,7 @@ fn lost_writes_are_a_warning_until_an_objective_forbids_them() {
         text.contains("**VIOLATED objectives**") && text.contains("n0[\"users\"] -->|80| n1[\"front\"]"),
         "{text}"
     );
-    assert!(run(&folder, "run compose.yaml --seeds 1", 0).contains("objectives NOT CHECKED"));
+    assert!(run(&folder, "run compose.yaml --seeds 1 --no-shrink", 1).contains("objectives NOT CHECKED"));
     write(&folder, "synced.yaml", "services: { store: { environment: { BUG: '' } } }");
     let text = run(&folder, "compare compose.yaml compose.yaml,synced.yaml --seeds 1", 1);
     let differing = Vec::from_iter(text.lines().filter(|line| line.contains("writes lost")));
@@ -179,7 +181,7 @@ fn a_suite_finds_a_wrong_result_and_is_not_accused_of_honest_errors() {
         assert!(tests[0]["honest-error"] != 0 && tests[0]["failed"] == 0, "{tests}");
         let found = report(&folder, &format!("BUG=swallows\n{once}"), "--test tests", 1);
         let tests = &found["resilience"]["tests"];
-        assert_eq!(checks(&found), ["suite-results"]);
+        assert_eq!(checks(&found), ["suite-results", "writes-kept"]);
         assert!(
             tests[0]["name"] == "an_item_is_kept" && tests[0]["failed"] != 0 && tests[1]["failed"] == 0,
             "{tests}"
@@ -197,7 +199,9 @@ fn a_suite_finds_a_wrong_result_and_is_not_accused_of_honest_errors() {
 #[ignore = "runs many real processes: just servers-test"]
 fn a_kept_failure_of_a_suite_fails_until_it_is_fixed() {
     let folder = stack();
-    let seed = report(&folder, "BUG=swallows", "--test tests", 1)["failures"][0]["seed"].clone();
+    let found = report(&folder, "BUG=swallows", "--test tests", 1);
+    let mut failures = found["failures"].as_array().unwrap().iter();
+    let seed = &failures.find(|it| it.to_string().contains("the item is missing")).unwrap()["seed"];
     run(&folder, &format!("keep compose.yaml --test tests --seed {seed}"), 0);
     let app = fs::read_to_string(folder.path().join("app.py")).unwrap();
     write(&folder, "app.py", &app.replace("time.sleep(0.1)", "time.sleep(0.13)"));

@@ -170,7 +170,7 @@ impl Loaded {
     #[must_use]
     pub fn error(&self, problem: &Problem) -> UsageError {
         // The user has never seen the scenario that a Compose file becomes.
-        let key = match problem.path.starts_with("known") {
+        let key = match ["known", "checks"].iter().any(|key| problem.path.starts_with(key)) {
             true => Some(format!(".{}", problem.path)),
             false => problem.path.strip_prefix("params.stack").map(str::to_owned),
         };

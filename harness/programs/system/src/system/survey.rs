@@ -43,8 +43,6 @@ pub(crate) struct StackSurvey {
     observe: Observe,
     notes: Notes,
     design: OnceLock<Option<Design>>,
-    /// Whether the users fail in the end although there is no fault.
-    wears_out: OnceLock<bool>,
 }
 
 /// One run of a setting.
@@ -56,7 +54,7 @@ struct Run {
 
 impl StackSurvey {
     pub(crate) const fn new(observe: Observe, notes: Notes) -> StackSurvey {
-        StackSurvey { observe, notes, design: OnceLock::new(), wears_out: OnceLock::new() }
+        StackSurvey { observe, notes, design: OnceLock::new() }
     }
 
     fn design(&self, lab: &dyn Lab) -> Option<&Design> {
@@ -89,41 +87,28 @@ impl StackSurvey {
             return (first, Vec::new());
         };
         let (run, setting) = (|setting| self.run(lab, design, setting), &first.setting);
-        if !findings.old_addresses.is_empty()
-            && let Some(setting) = setting.with_same_address()
-        {
-            let (again, _) = self.confirm(lab, design, run(setting));
-            return (again, findings.old_addresses.clone());
-        }
+
         let is_innocent = match () {
-            () if setting.fault.is_none() => first.violates(check::RECOVERS),
-            () if first.violates(check::RECOVERS) => {
-                *self.wears_out.get_or_init(|| run(design.longest_calm()).violates(check::RECOVERS))
-            }
+            () if setting.fault.is_none() => false,
             () if first.violates(check::RESULTS) => run(setting.without_fault()).violates(check::RESULTS),
             () if first.violates(check::SUITE_RECOVERS) => {
                 findings.aborted.is_some_and(|at| run(setting.aborted_at(at)).violates(check::SUITE_RECOVERS))
             }
             () if findings.has_suspect && first.report.verdict.is_ok() => {
                 let held = run(setting.held());
-                let doubt = match held.violates(check::RESULTS) {
-                    true if !run(held.setting.without_fault()).violates(check::RESULTS) => {
-                        return (held, Vec::new());
-                    }
-                    true => {
-                        "it also fails without the fault if it is held for a while, so that was not judged"
-                    }
-                    false => {
-                        "it passes if it waits for the recovery, so its results were late, or wrong only meanwhile"
-                    }
-                };
-                let text =
-                    format!("when {}, the suite fails although its requests succeed; {doubt}", setting.title);
+                if held.violates(check::RESULTS) {
+                    let is_innocent = run(held.setting.without_fault()).violates(check::RESULTS);
+                    return (if is_innocent { run(held.setting.doubtful()) } else { held }, Vec::new());
+                }
+                let text = format!(
+                    "when {}, the suite fails although its requests succeed; it passes if it waits for the recovery, so its results were late, or wrong only meanwhile",
+                    setting.title
+                );
                 return (first, vec![text]);
             }
             () => false,
         };
-        (if is_innocent { run(setting.only_warning()) } else { first }, Vec::new())
+        (if is_innocent { run(setting.doubtful()) } else { first }, Vec::new())
     }
 }
 

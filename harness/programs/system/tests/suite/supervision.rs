@@ -70,7 +70,9 @@ fn a_quiet_service_that_never_listens_again_fails() {
 }
 
 #[test]
-fn a_policy_allows_exits_but_no_crashes() {
+fn a_policy_allows_exits_after_a_fault_but_no_crashes() {
+    let fault =
+        "phases.warm-up = '520ms'\nfault = [{ at = '550ms', lasts = '10ms', inject.pause.target = 'n1' }]\n";
     let once = |end: &str| {
         format!(
             "if [ -e again ]; then touch /tmp/well; exec sleep 99; fi; touch again /tmp/well; sleep 1; {end}"
@@ -85,7 +87,7 @@ fn a_policy_allows_exits_but_no_crashes() {
         ("kill -SEGV $$", "restart = 'always'", &["keeps-running"]),
         ("echo 'panic: oh'; exit 2", "restart = 'always'", &["keeps-running"]),
     ] {
-        let report = run(&shell("db", &once(end), &format!("{keys}\n{HEALTH}")));
+        let report = run(&(fault.to_owned() + &shell("db", &once(end), &format!("{keys}\n{HEALTH}"))));
         assert_eq!(violated(&report), expected, "{end} {keys}");
         assert_eq!(
             report.counts.cases.iter().any(|(text, _)| text.contains("only `restart` has brought it back")),
@@ -93,8 +95,9 @@ fn a_policy_allows_exits_but_no_crashes() {
             "{end} {keys}"
         );
     }
-    let looping =
-        run(&shell("db", "touch /tmp/well; sleep 0.6; exit 1", &format!("restart = 'always'\n{HEALTH}")));
+    let always = format!("restart = 'always'\n{HEALTH}");
+    assert_eq!(violated(&run(&shell("db", &once("exit 3"), &always))), ["keeps-running"]);
+    let looping = run(&(fault.to_owned() + &shell("db", "touch /tmp/well; sleep 0.6; exit 1", &always)));
     assert!(looping.verdict.to_string().contains("n1 (db) keeps exiting"), "{}", looping.verdict);
 }
 

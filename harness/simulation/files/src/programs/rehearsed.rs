@@ -16,6 +16,9 @@ pub struct Rehearsed {
     pub suite: Option<Suite>,
     /// The services that have called a port all the time while users sent requests.
     pub callers: Vec<(String, u16)>,
+    /// What it could not exercise.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub untested: Vec<Untested>,
     pub interval: Duration,
     pub patience: Duration,
     /// Sentences for the report: what was guessed, and what cannot be measured. They quote programs, so only older plans have them.
@@ -38,7 +41,7 @@ pub struct Visit {
     /// Whether its `then` has worked.
     #[serde(default)]
     pub reads_back: bool,
-    /// The refusals that it or its `then` get without faults: `404`.
+    /// The errors that it or its `then` get without faults: `404`.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub usual: Vec<String>,
 }
@@ -70,6 +73,31 @@ pub struct Suite {
     pub usual_errors: Vec<String>,
     /// If it does not repeat: the names of the tests that pass a second time all the same, or their checksums.
     pub repeating: Vec<String>,
+    /// The checksums of the tests that pass, and that also run a second time.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub passing: Vec<String>,
+}
+
+/// A part of a stack about which its runs can show nothing.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "kebab-case")]
+pub enum Untested {
+    /// Each request gets a status of 400 or more.
+    AllRefused,
+    /// The services that get requests depend on others, and call none.
+    OnlyEntries,
+    /// No login to this database works.
+    Database(String),
+    /// This job has the name of a suite, and has ended with the set-up.
+    EarlySuite(String),
+}
+
+impl Visit {
+    /// A request for the page with this path.
+    #[must_use]
+    pub const fn of_page(entry: Entry, page: String) -> Visit {
+        Visit { entry, written: None, page, reads_back: false, usual: Vec::new() }
+    }
 }
 
 impl Rehearsed {

@@ -13,7 +13,7 @@
 //! | `faults-meet-clients` | Faults that begin while the clients still wait for the nodes are counted as excused. If all do, the scenario is not checked: lengthen `phases.warm-up`. |
 //! | `changes-happen` | Each change begins, and its command exits with status 0 or its program starts again. Otherwise the run is undecided. A change is counted as excused if a fault can have hindered it, or if it has not ended and was due in the last 3 seconds. |
 //! | `assertions`, `commands-succeed`, `commands-end` | The assertions of programs hold, and their test commands succeed and end. |
-//! | `stack-recovers`, `requests-end`, `executed-once`, `suite-results`, `suite-recovers`, `objectives` | The users and the tests of a stack judge it, as "The resilience report" describes. |
+//! | `works-without-faults`, `stack-exercised`, `stack-recovers`, `writes-kept`, `requests-end`, `executed-once`, `suite-results`, `suite-recovers`, `objectives` | The users and the tests of a stack judge it, as "The resilience report" describes. |
 //! | `roles` | The number of nodes with a role stays within `params.roles`. A run in which no node ever has the role is undecided. |
 //! | `faults-follow-set-up` | Containers have started when the first fault begins. If their set-up outlasts the chaos phase, the run is undecided. |
 //! | `readable-answers` | Answers follow their protocol, and reads return numbers. |
@@ -41,6 +41,7 @@ use super::services::Services;
 use super::system::CheckedSystem;
 use super::warnings::Warnings;
 use super::{assertions, closures, stack, stops};
+use crate::system::clients::users::check;
 use crate::system::host::event::Event;
 use crate::system::nodes::port;
 use crate::system::settings::group::Group;
@@ -63,7 +64,9 @@ pub(crate) const CONTINUING: &[&str] = &[
     assertions::CHECK,
     stops::CHECK,
     closures::NO_PANICS,
-    stack::OBJECTIVES,
+    check::OBJECTIVES,
+    check::WORKS,
+    check::WRITES_KEPT,
 ];
 
 /// The monitors that have something to judge with these settings; all of them without settings.

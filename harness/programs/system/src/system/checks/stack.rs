@@ -9,6 +9,7 @@ use stormglass_core::time::Time;
 use stormglass_core::verdict::{Verdict, Violation, ViolationDetails};
 use stormglass_explore::evidence::REQUESTS;
 use stormglass_explore::report::WARNED;
+use stormglass_files::programs::rehearsed::Rehearsed;
 
 use super::system::CheckedSystem;
 use crate::system::clients::users::check;
@@ -16,7 +17,10 @@ use crate::system::host::event::{Event, Finding};
 use crate::system::settings::system::SystemSettings;
 
 /// Each check with its rule, and with what it counts.
-const CHECKS: [(&str, &str, &str); 6] = [
+const CHECKS: [(&str, &str, &str); 9] = [
+    (check::WORKS, "without any fault, the requests of users succeed", "runs with users"),
+    (check::EXERCISED, "the requests, markers and tests reach what the stack names", "runs"),
+    (check::WRITES_KEPT, "what users have created is still there after the faults", "acknowledged writes"),
     (
         check::RECOVERS,
         "after the faults, the requests of users succeed again, and services resume their calls",
@@ -45,8 +49,6 @@ struct StackCheck {
     is_open: bool,
 }
 
-pub(super) const OBJECTIVES: &str = check::OBJECTIVES;
-
 /// Counts the requests, and collects the warnings.
 #[derive(Clone, Default)]
 pub(super) struct StackCounts(Counts);
@@ -59,6 +61,9 @@ pub(super) fn monitors<S: CheckedSystem>(settings: &SystemSettings) -> Vec<Box<d
             || stack.is_some_and(|stack| match name {
                 check::RESULTS | check::SUITE_RECOVERS => stack.suite.is_some(),
                 check::OBJECTIVES => !stack.written.objectives.is_empty(),
+                check::WORKS | check::WRITES_KEPT => {
+                    stack.rehearsed.as_ref().is_some_and(Rehearsed::has_users)
+                }
                 _ => true,
             })
     };

@@ -1,9 +1,12 @@
 //! The users of a stack. They send requests, write markers and start the test suite, and after the faults they judge the recovery.
 
+mod calm;
+mod causes;
 mod duplicates;
 mod findings;
 mod links;
 mod logins;
+mod losses;
 mod markers;
 mod objectives;
 mod recovery;
@@ -30,6 +33,7 @@ use crate::system::host::stack_state::Wanted;
 use crate::system::settings::layout::ip_of;
 use crate::system::workloads::operation::{Operation, Returned};
 use crate::system::workloads::stack::StackStep;
+pub(crate) use calm::why_untested;
 pub(crate) use findings::{Findings, check};
 use links::{Conversation, Fetch};
 pub(crate) use links::{NOT_HTTP, TIMEOUT};

@@ -1,12 +1,13 @@
 //! Adds the results of the first start to a scenario.
 
-use stormglass_files::programs::rehearsed::Rehearsed;
+use stormglass_files::programs::rehearsed::{Rehearsed, Untested};
 use stormglass_plan::problem::Problem;
 use stormglass_plan::scenario::Scenario;
 use stormglass_plan::workload::Workload;
 use toml::{Table, Value};
 
 use super::programs::Programs;
+use crate::system::clients::users::why_untested;
 use crate::system::survey::Notes;
 use crate::system::workloads::kind::WORKLOAD;
 use crate::system::workloads::stack;
@@ -36,7 +37,11 @@ pub(super) fn add_users(
         )
         .help("`--set known=[]` shows the failure; fix it, or leave that service out"));
     }
-    let rehearsed = rehearsed.unwrap_or_default();
+    let mut rehearsed = rehearsed.unwrap_or_default();
+    // Test commands exercise a stack in the place of its users.
+    rehearsed
+        .untested
+        .retain(|it| !has_commands || !matches!(it, Untested::AllRefused | Untested::OnlyEntries));
     if !rehearsed.has_users() && has_started && !written.objectives.is_empty() {
         return Err(Problem::new(
             "params.stack.objectives",
@@ -45,6 +50,8 @@ pub(super) fn add_users(
     }
     if !rehearsed.has_users() && rehearsed.suite.is_none() && !has_commands {
         scenario.params.remove("stack");
+        let suites = rehearsed.untested.iter().filter(|it| matches!(it, Untested::EarlySuite(_)));
+        rehearsed.gaps.extend(suites.map(why_untested));
         return Ok(Notes { guesses: Vec::new(), gaps: [rehearsed.gaps, rehearsed.guesses].concat() });
     }
     let has_own_network = scenario.network.is_some() || scenario.disk.sync.is_some();

@@ -1,4 +1,4 @@
-//! Tries without faults what the users of a stack could do, at the end of its first start. Only what works becomes a part of the plans.
+//! Tries without faults what the users of a stack could do, at the end of its first start. Its results become a part of the plans.
 
 mod databases;
 mod requests;
@@ -8,9 +8,11 @@ mod suite;
 use std::collections::BTreeSet;
 
 use stormglass_core::time::{Duration, Time};
-use stormglass_files::programs::rehearsed::Rehearsed;
+use stormglass_files::programs::rehearsed::{Rehearsed, Untested, Visit};
 use stormglass_plan::problem::Problem;
 
+use crate::system::host::calls::Call;
+use crate::system::nodes::ProgramNode;
 pub(super) use stage::Stage;
 
 /// A stack may take this much longer to recover than to start.
@@ -25,10 +27,13 @@ pub(super) fn rehearse(stage: &mut Stage<'_>, start: Duration) -> Result<Rehears
     let mut rehearsed = Rehearsed::default();
     // The suite comes first, because the writes of users could confuse it.
     rehearsed.suite = suite::rehearse(stage, &mut rehearsed)?;
-    rehearsed.gaps.extend(early_suites(stage));
+    rehearsed.untested.extend(early_suites(stage));
     let servers = databases::rehearse(stage, &mut rehearsed)?;
     let rounds = requests::rehearse(stage, &servers, &mut rehearsed)?;
     rehearsed.callers = steady_callers(stage, &rounds);
+    if rehearsed.suite.is_none() {
+        rehearsed.untested.extend(idle_requests(stage, &rehearsed, rounds[0]));
+    }
     let entries = stage.entries();
     let is_published = |service: &str, port| entries.iter().any(|it| it.to == service && it.port == port);
     let (has_requests, has_published) = (
@@ -67,7 +72,7 @@ fn check_objectives(stage: &mut Stage<'_>) -> Result<(), Problem> {
 }
 
 /// A job that looks like a suite has ended with the set-up, so it meets no fault.
-fn early_suites(stage: &mut Stage<'_>) -> Vec<String> {
+fn early_suites(stage: &mut Stage<'_>) -> Vec<Untested> {
     let (settings, is_named) = (stage.member.settings.clone(), stage.stack().suite.is_some());
     let names = settings.groups.iter().filter(|it| {
         !is_named
@@ -77,11 +82,29 @@ fn early_suites(stage: &mut Stage<'_>) -> Vec<String> {
     let ended = names
         .map(|it| it.name)
         .filter(|name| stage.node(stage.nodes_of(name)[0]).is_some_and(|it| !it.is_running()));
-    ended
-        .map(|name| {
-            format!("`{name}` has ended before the first fault; if it runs tests, add `--test {name}`")
-        })
-        .collect()
+    ended.map(|name| Untested::EarlySuite(name.to_owned())).collect()
+}
+
+/// Why the requests of the users, which began at this time, test nothing.
+fn idle_requests(stage: &mut Stage<'_>, rehearsed: &Rehearsed, since: Time) -> Option<Untested> {
+    let (member, requests) = (stage.member.clone(), &rehearsed.requests);
+    let is_refused = |it: &Visit| !it.reads_back && it.usual.iter().any(|error| error.starts_with('4'));
+    if !requests.is_empty() && requests.iter().all(is_refused) {
+        return Some(Untested::AllRefused);
+    }
+    let groups = &member.settings.groups;
+    let entries = groups.iter().filter(|group| requests.iter().any(|it| it.entry.to == group.name));
+    let mut needed = entries.flat_map(|it| &it.depends_on).map(|&(group, _)| groups[group].name);
+    let has_behind = needed.any(|name| {
+        requests.iter().all(|it| it.entry.to != name)
+            && stage.node(stage.nodes_of(name)[0]).is_some_and(ProgramNode::is_running)
+    });
+    let is_inner = |call: &&Call| {
+        member.group_of(call.caller).is_some()
+            && member.service_of(call.caller) != member.service_of(call.callee)
+    };
+    (has_behind && !stage.state().wiretap.calls_since(since).iter().any(is_inner))
+        .then_some(Untested::OnlyEntries)
 }
 
 /// The services that have called a port in each round of requests.

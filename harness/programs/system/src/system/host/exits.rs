@@ -120,8 +120,7 @@ impl ExitFacts {
             Announced::InLastLines => !is_bug,
             Announced::InReport => !is_fault,
         });
-        let lacks_cause =
-            self.uncaught == Some(Uncaught::Exception) && self.is_undisturbed && !self.is_first_start;
+        let lacks_cause = !is_success && self.is_undisturbed && !self.is_first_start;
         let may_restart = self.has_restarts_left && !has_crashed && !lacks_cause;
         let disk_error = self.disk_error.filter(|_| !is_bug);
         match (self.restart, disk_error) {
@@ -190,6 +189,8 @@ mod tests {
             (ExitFacts { shortage: Some((NoDescriptors, Time::ZERO)), exit: segv, ..always }, Unexplained),
             (ExitFacts { is_out_of_memory: true, ..always }, Unexplained),
             (on_failure, Excused(RestartPolicy)),
+            (ExitFacts { is_undisturbed: true, ..on_failure }, Unexplained),
+            (ExitFacts { is_undisturbed: true, exit: success, ..always }, Excused(RestartPolicy)),
             (ExitFacts { exit: success, ..on_failure }, Unexplained),
             (ExitFacts { exit: success, ..always }, Excused(RestartPolicy)),
             (ExitFacts { has_restarts_left: false, ..always }, Unexplained),

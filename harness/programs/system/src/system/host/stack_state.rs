@@ -4,6 +4,7 @@ use stormglass_core::id::Address;
 use stormglass_core::sorted::{SortedMap, SortedSet};
 use stormglass_core::time::Time;
 use stormglass_linux::Exit;
+use stormglass_plan::secrets::checksum;
 
 use super::event::Event;
 use super::wiretap::Wiretap;
@@ -136,6 +137,19 @@ impl Pass {
             self.output.drain(..LAST_LINES);
         }
         self.output.extend(Some(line.to_owned()).filter(|it| !it.trim().is_empty()));
+    }
+
+    /// A test that has passed in the rehearsal fails if it no longer runs. `passing` has the checksums of their names.
+    pub(crate) fn fail_missing_tests(&mut self, mut skipped: Vec<String>, passing: &[String]) {
+        skipped.retain(|name| {
+            passing.contains(&checksum(name)) && self.tests.iter().all(|(own, _)| own != name)
+        });
+        let why = "it passes without faults, and is now skipped";
+        self.tests.extend(skipped.into_iter().map(|name| (name, Some(why.to_owned()))));
+        if self.has_passed() && self.tests.len() < passing.len() {
+            let why = format!("it has {} tests, and {} without faults", self.tests.len(), passing.len());
+            self.tests.push(("the JUnit report".to_owned(), Some(why)));
+        }
     }
 
     /// Some runners exit with 0 whatever their tests do.

@@ -59,11 +59,12 @@ impl ProgramNode {
         let has_started = age >= STABLE && meaning == Meaning::Excused(Excuse::RestartPolicy);
         self.service.is_first_start &= !has_started;
         if meaning == Meaning::Finished {
-            self.finish(cx);
             if self.has_left_processes(&incarnation) && !is_awaited {
-                cx.emit(Event::Warning(format!("`{}` counts as a finished job, although its container has ended with processes in the background; a server must stay in the foreground", group.name)));
+                let what = "its program has gone into the background, so the container has ended".to_owned();
+                let facts = ExitFacts { is_allowed: facts.is_allowed, exit, ..ExitFacts::default() };
+                cx.emit(Event::Exited { what, facts, evidence: self.host.take_evidence() });
             }
-            return;
+            return self.finish(cx);
         }
         let evidence = self.host.take_evidence();
         if self.ends_first_start(&what, meaning, &evidence, &incarnation, cx) {

@@ -50,17 +50,24 @@ impl ProgramNode {
         listeners(self.host.machine()?).iter().find(is_open).map(SocketAddr::port)
     }
 
+    /// Whether other hosts can connect to this port of it.
+    pub(crate) fn is_reached_at(&self, port: u16) -> bool {
+        self.host.machine().is_some_and(|it| listeners(it).iter().filter(is_open).any(|it| it.port() == port))
+    }
+
     /// Why users do not reach it through its published ports, if they do not.
     pub(crate) fn misses_published_ports(&self) -> Option<String> {
         let (published, all) = (&self.launch().container.ports, listeners(self.host.machine()?));
-        let is_reached = |port: u16| all.iter().filter(is_open).any(|it| it.port() == port);
-        if let Some(hidden) = all.iter().find(|it| published.contains(&it.port()) && !is_reached(it.port())) {
+
+        if let Some(hidden) =
+            all.iter().find(|it| published.contains(&it.port()) && !self.is_reached_at(it.port()))
+        {
             return Some(format!(
                 "listens at {hidden}, which its published port does not reach; let it listen at 0.0.0.0"
             ));
         }
         let (first, other) = (published.first()?, self.open_port()?);
-        (!published.iter().any(|&port| is_reached(port)))
+        (!published.iter().any(|&port| self.is_reached_at(port)))
             .then(|| format!("publishes the port {first}, but listens on the port {other}"))
     }
 

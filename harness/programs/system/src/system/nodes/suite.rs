@@ -52,19 +52,23 @@ impl ProgramNode {
 
     pub(super) fn end_pass(&mut self, exit: Option<Exit>, cx: &mut Cx<'_>) {
         self.service.stage = Stage::Finished;
-        let (tests, now) = (self.take_junit(cx), cx.elapsed());
+        let mut skipped = Vec::new();
+        let (tests, now) = (self.take_junit(&mut skipped, cx), cx.elapsed());
         self.end("its container has exited", cx);
         let suite = &mut ClusterState::stack(cx).suite;
         suite.wanted = Wanted::Stopped;
         if let Some(pass) = suite.running() {
             (pass.ended, pass.exit, pass.tests) = (Some(now), exit, tests);
+            let rehearsed =
+                self.member.settings.stack.as_ref().and_then(|it| it.rehearsed.as_ref()?.suite.as_ref());
+            pass.fail_missing_tests(skipped, rehearsed.map_or(&[], |it| &it.passing));
         }
         cx.emit(Event::Finished);
         cx.set_timer(Timer::Clean, Duration::ZERO);
     }
 
     /// The tests in the XML files that it has written. They are emptied, so that the next pass cannot inherit them.
-    fn take_junit(&mut self, cx: &mut Cx<'_>) -> Vec<(String, Option<String>)> {
+    fn take_junit(&mut self, skipped: &mut Vec<String>, cx: &mut Cx<'_>) -> Vec<(String, Option<String>)> {
         let mut tests = Vec::new();
         #[cfg(feature = "scenarios")]
         self.step(cx, |input| {
@@ -73,14 +77,14 @@ impl ProgramNode {
             paths.retain(|path| path.ends_with(".xml"));
             for path in paths {
                 stormglass_linux::take_file(input.machine, (&path, LONGEST_XML), input.host, &mut |xml| {
-                    let before = tests.len();
-                    tests.extend(crate::system::output::junit::tests_in(xml));
-                    tests.len() > before
+                    let before = tests.len() + skipped.len();
+                    tests.extend(crate::system::output::junit::tests_in(xml, skipped));
+                    tests.len() + skipped.len() > before
                 });
             }
         });
         #[cfg(not(feature = "scenarios"))]
-        let _ = (&mut tests, cx);
+        let _ = (&mut tests, skipped, cx);
         tests
     }
 

@@ -5,8 +5,8 @@ use quick_xml::events::{BytesStart, Event};
 
 use super::text::excerpt;
 
-/// Each test that has run, with its message if it has failed. Other XML has none, and a file that is cut off has those before the cut.
-pub(crate) fn tests_in(xml: &[u8]) -> Vec<(String, Option<String>)> {
+/// Each test that has run, with its message if it has failed. The names of skipped ones are added to `skipped`. Other XML has none, and a file that is cut off has those before the cut.
+pub(crate) fn tests_in(xml: &[u8], skipped: &mut Vec<String>) -> Vec<(String, Option<String>)> {
     let (mut reader, mut tests, mut is_open) = (Reader::from_reader(xml), Vec::new(), false);
     loop {
         let (tag, has_content) = match reader.read_event() {
@@ -25,7 +25,7 @@ pub(crate) fn tests_in(xml: &[u8]) -> Vec<(String, Option<String>)> {
             tests.push((Vec::from_iter(parts.into_iter().flatten()).join("::"), None));
             is_open = has_content;
         } else if is_open && is("skipped") {
-            tests.pop();
+            skipped.extend(tests.pop().map(|(name, _)| name));
             is_open = false;
         } else if let Some((_, failure @ None)) =
             tests.last_mut().filter(|_| is_open && (is("failure") || is("error")))
@@ -52,14 +52,19 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_test_passes_fails_or_is_left_out() {
+    fn a_test_passes_fails_or_is_skipped() {
         let xml = "\u{feff}<?xml version='1.0'?>\r\n<testsuites><testsuite><error message='of the suite'/>\
             <testcase classname='a' name='passes'/><testcase name='is skipped'><skipped/></testcase>\
             <testcase name='x &lt; 1'><failure message='2 &amp; 3&#10;more'>trace</failure><error/></testcase>\
             <testcase name='cut'><error></error></testc";
         let failed = |why: &str| Some(why.to_owned());
         let expected = [("a::passes", None), ("x < 1", failed("2 & 3")), ("cut", failed("it has failed"))];
-        assert_eq!(tests_in(xml.as_bytes()), expected.map(|(name, why)| (name.to_owned(), why)));
-        assert_eq!(tests_in(b"<project><name>\xff</name></project>"), []);
+        let mut skipped = Vec::new();
+        assert_eq!(
+            tests_in(xml.as_bytes(), &mut skipped),
+            expected.map(|(name, why)| (name.to_owned(), why))
+        );
+        assert_eq!(tests_in(b"<project><name>\xff</name></project>", &mut skipped), []);
+        assert_eq!(skipped, ["is skipped"]);
     }
 }

@@ -1,6 +1,7 @@
 //! Runs a stack without faults, and derives its experiments from what it has done.
 
 use stormglass_core::time::{Duration, Time};
+use stormglass_core::verdict::Verdict;
 use stormglass_explore::Report;
 use stormglass_explore::resilience::{Resilience, ServiceFault};
 use stormglass_files::programs::rehearsed::Rehearsed;
@@ -12,6 +13,7 @@ use super::Notes;
 use super::observed::Observed;
 use super::plans::{Driver, Setting};
 use super::{cells, map, tries};
+use crate::system::clients::users::check;
 
 /// Containers on one machine are this far apart.
 const LATENCY: Duration = Duration::from_micros(100);
@@ -29,8 +31,6 @@ pub(super) struct Design {
     pub(super) settings: Vec<Setting>,
     /// The experiments that have run already, by their indexes.
     pub(super) calm_runs: Vec<(usize, Report, Option<Observed>)>,
-    /// The time at which the last check of the users' recovery can end.
-    latest: Time,
 }
 
 impl Design {
@@ -49,13 +49,7 @@ impl Design {
             interval: rehearsed.interval,
             ..Resilience::default()
         };
-        let mut design = Design {
-            latest: calm.timeline.warm_up,
-            calm,
-            overview,
-            settings: Vec::new(),
-            calm_runs: Vec::new(),
-        };
+        let mut design = Design { calm, overview, settings: Vec::new(), calm_runs: Vec::new() };
         if rehearsed.has_users() {
             design.add_users(stack, rehearsed, run);
         }
@@ -99,15 +93,16 @@ impl Design {
         Some(design)
     }
 
-    /// The users without a fault, for as long as any experiment has them.
-    pub(super) fn longest_calm(&self) -> Setting {
-        Setting::calm("", self.settings[0].driver, self.latest)
-    }
-
     /// Returns what it has seen, if it passes. Otherwise each further experiment would show the same failure.
     fn add_calm(&mut self, setting: Setting, run: Run<'_>) -> Option<Observed> {
         let (report, observed) = run(&setting.plan(&self.calm), setting.shared(&self.calm));
-        let passed = observed.clone().filter(|_| report.verdict.is_ok());
+        // Faults can still show something about the requests that work.
+        let is_partial = |it: &Observed| {
+            let mut failed = report.verdicts.iter().filter(|it| !it.is_ok()).map(Verdict::check);
+            let has_worked = it.visits.len() > 0 && it.visits.first_failure().is_none();
+            failed.all(|name| name == check::EXERCISED || name == check::WORKS && has_worked)
+        };
+        let passed = observed.clone().filter(|it| report.verdict.is_ok() || is_partial(it));
         if passed.is_none() {
             self.overview
                 .gaps
@@ -125,9 +120,10 @@ impl Design {
         );
         let start = self.calm.timeline.warm_up + round + SECOND / 2;
         let window = start..start + round * 2;
-        self.latest = window.end + stack.outage + rehearsed.patience / 2;
+        // A stack that wears out by itself does so here, and no fault gets the blame.
+        let until = window.end + stack.outage + rehearsed.patience / 2;
         let Some(calm) =
-            self.add_calm(Setting::calm("users send requests without a fault", driver, window.end), run)
+            self.add_calm(Setting::calm("users send requests without a fault", driver, until), run)
         else {
             return;
         };

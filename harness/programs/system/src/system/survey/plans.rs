@@ -72,15 +72,8 @@ impl Setting {
         }
     }
 
-    pub(super) fn only_warning(&self) -> Setting {
-        Setting { recover: Recover { only_warns: true, ..self.recover.clone() }, ..self.clone() }
-    }
-
-    /// `None` unless it replaces containers by ones with other addresses.
-    pub(super) fn with_same_address(&self) -> Option<Setting> {
-        let mut setting = self.clone();
-        let Fault::Replace(replace) = &mut setting.fault.as_mut()?.inject else { return None };
-        (!std::mem::replace(&mut replace.keeps_address, true)).then_some(setting)
+    pub(super) fn doubtful(&self) -> Setting {
+        Setting { recover: Recover { is_doubtful: true, ..self.recover.clone() }, ..self.clone() }
     }
 
     /// Until this time, its run is that of other experiments.

@@ -34,8 +34,9 @@ pub(crate) struct Recover {
     /// The service and the fault whose objectives apply. Both are empty outside of the cells of the report.
     pub(crate) service: String,
     pub(crate) fault: String,
-    /// Whether a run without the fault has shown the same trouble, so that it is no violation.
-    pub(crate) only_warns: bool,
+    /// Whether a run without the fault has shown the same trouble, so that it is undecided.
+    #[serde(rename = "only-warns")]
+    pub(crate) is_doubtful: bool,
     /// Whether the run has no fault, so that the suite must pass at once.
     pub(crate) is_calm: bool,
     /// Whether no run without the faults is made, so that data of a failed test may explain the next failure.

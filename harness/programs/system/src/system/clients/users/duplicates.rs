@@ -1,7 +1,7 @@
 //! Finds the requests that were executed twice, because their first answer was lost.
 //!
 //! A callee may recognise the second request by its content, and a repeated update may be harmless. So only a second row or a second resource
-//! is a violation, and other repeated writes are a warning.
+//! is a violation, and other repeated writes are undecided.
 
 use std::ops::RangeInclusive;
 
@@ -46,15 +46,12 @@ pub(super) fn judge(state: &StackState, member: &Member, findings: &mut Findings
             {
                 continue;
             }
+            Some((_, other)) if other.inserts + other.other_writes > 0 => {
+                findings.undecided(check::ONCE, format!("when the answer is lost, `{caller}` sends `{name}` again, and `{callee}` writes both times; send an `Idempotency-Key`, or accept that with `checks: [-{}]`", check::ONCE));
+                continue;
+            }
             _ => {
-                let seen = if effects.is_some_and(|(_, it)| it.other_writes > 0) {
-                    ", which wrote both times"
-                } else {
-                    ""
-                };
-                findings.warn(format!(
-                    "when the answer is lost, `{caller}` sends `{name}` again, and `{callee}` executes it twice{seen}; that is harmless only if it is idempotent"
-                ));
+                findings.warn(format!("when the answer is lost, `{caller}` sends `{name}` again, and `{callee}` executes it twice; that is harmless only if it is idempotent"));
                 continue;
             }
         };

@@ -7,6 +7,9 @@ use crate::system::host::event::Finding;
 
 /// The names of the checks.
 pub(crate) mod check {
+    pub(crate) const WORKS: &str = "works-without-faults";
+    pub(crate) const EXERCISED: &str = "stack-exercised";
+    pub(crate) const WRITES_KEPT: &str = "writes-kept";
     pub(crate) const RECOVERS: &str = "stack-recovers";
     pub(crate) const REQUESTS_END: &str = "requests-end";
     pub(crate) const ONCE: &str = "executed-once";
@@ -27,8 +30,6 @@ pub(crate) struct Findings {
     pub(crate) has_suspect: bool,
     /// When a request of the suite first failed in a pass that failed. Its tests may have left data behind.
     pub(crate) aborted: Option<Time>,
-    /// The warnings for a stack that has not recovered because of an address that a container has left.
-    pub(crate) old_addresses: Vec<String>,
 }
 
 impl Findings {

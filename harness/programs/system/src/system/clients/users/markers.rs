@@ -114,7 +114,7 @@ impl Markers {
         if self.probe.is_public && self.reads.is_none() {
             let name =
                 format!("{} `{}`", if self.probe.writes { "a write to" } else { "a request to" }, self.place);
-            visits.add(name, began..step.now, self.error.clone());
+            visits.add(name, began..step.now, self.error.clone(), None);
         }
     }
 

@@ -10,15 +10,16 @@ use crate::system::workloads::stack::Recover;
 const NEEDS_WRITES: &str =
     "; that needs markers in this service, or a request with `then`, which can be read afterwards";
 
+pub(super) fn applies(objective: &Objective, cell: &Recover) -> bool {
+    !cell.service.is_empty()
+        && objective.service.as_ref().is_none_or(|it| *it == cell.service)
+        && objective.fault.as_ref().is_none_or(|it| *it == cell.fault)
+}
+
 pub(super) fn judge(measured: &Measured, cell: &Recover, objectives: &[Objective], findings: &mut Findings) {
-    let applies = |it: &&Objective| {
-        !cell.service.is_empty()
-            && it.service.as_ref().is_none_or(|it| *it == cell.service)
-            && it.fault.as_ref().is_none_or(|it| *it == cell.fault)
-    };
     let place = format!("`{}` ({})", cell.service, cell.fault);
     let (has_users, is_read) = (measured.requests > 0, measured.losses.iter().all(|it| it.lost.is_some()));
-    for objective in objectives.iter().filter(applies) {
+    for objective in objectives.iter().filter(|it| applies(it, cell)) {
         let time = |value: Option<Duration>, bound: Option<Duration>| {
             let text = value.map_or("endless".to_owned(), |it| it.to_string());
             bound.map(|bound| (value.is_none_or(|it| it > bound), text, bound.to_string(), has_users))

@@ -5,12 +5,13 @@ use std::collections::BTreeSet;
 use stormglass_core::id::Address;
 use stormglass_core::time::{Duration, Time};
 
+use super::causes::{deepest_failure, evidence_of, old_address};
 use super::findings::{Findings, check};
 use super::markers::Markers;
-use super::suite::{Attempts, command_suite, excuses, judge_first_passes};
+use super::suite::{Attempts, command_suite, judge_first_passes};
 use super::traffic::Traffic;
-use super::visits::{Step, Visits};
-use super::{duplicates, objectives};
+use super::visits::{Step, Visit, Visits};
+use super::{calm, duplicates, losses, objectives};
 use crate::system::host::calls::Call;
 use crate::system::host::cluster_state::ClusterState;
 use crate::system::host::context::Cx;
@@ -45,6 +46,8 @@ enum Phase {
     /// The users have stopped, and wait for the health checks and for the suite.
     Resting,
     Reading,
+    /// Some things that were created are missing. A worker may still be writing them.
+    CatchingUp,
     Testing(Attempts),
 }
 
@@ -83,7 +86,7 @@ impl Recovery {
         let Sources { traffic, markers, visits } = sources;
         if let Phase::Testing(attempts) = &mut self.phase {
             return attempts.proceed(&self.settings, findings, step, cx)
-                && self.finish(visits, findings, step, ClusterState::stack(cx));
+                && self.finish((traffic, visits), findings, step, ClusterState::stack(cx));
         }
         match self.phase.clone() {
             Phase::Returning
@@ -97,7 +100,13 @@ impl Recovery {
                 if (!self.has_recovered || traffic.check_created(step))
                     && markers.iter().all(Markers::is_read) =>
             {
-                self.phase = Phase::Resting;
+                let may_catch_up =
+                    self.has_recovered && traffic.has_misses() && !self.is_out_of_patience(step);
+                self.phase = if may_catch_up { Phase::CatchingUp } else { Phase::Resting };
+            }
+            Phase::CatchingUp if self.is_out_of_patience(step) => {
+                traffic.forget_misses();
+                self.phase = Phase::Reading;
             }
             Phase::Resting if self.has_rested(findings, step, cx) => {
                 let state = ClusterState::stack(cx);
@@ -105,13 +114,17 @@ impl Recovery {
                 judge_first_passes(state, (&self.settings, self.is_held), step, findings);
                 self.measure(Sources { traffic, markers, visits }, findings, step, state);
                 if !self.settings.tests_again || step.rehearsed.suite.is_none() || findings.has_violation() {
-                    return self.finish(visits, findings, step, state);
+                    return self.finish((traffic, visits), findings, step, state);
                 }
                 self.phase = Phase::Testing(Attempts::new(state, step.now));
             }
             _ => {}
         }
         false
+    }
+
+    fn is_out_of_patience(&self, step: &Step<'_>) -> bool {
+        step.now.since(self.calm) >= step.rehearsed.patience
     }
 
     /// Whether the stack works again, or has had its time for that.
@@ -122,6 +135,12 @@ impl Recovery {
         step: &Step<'_>,
         state: &mut StackState,
     ) -> bool {
+        if let Some(visit) = visits.first_failure().filter(|_| self.settings.is_calm) {
+            let culprit = deepest_failure(&state.wiretap.calls_since(Time::ZERO), step.now);
+            calm::report(visit, visits, evidence_of(culprit, step, state), findings);
+            self.has_recovered = false;
+            return true;
+        }
         let waited = step.now.since(self.calm);
         let stranded = state
             .wiretap
@@ -158,7 +177,7 @@ impl Recovery {
     ) -> Option<Trouble<'t>> {
         let failed = visits.last_failure().map_or(self.calm, |it| it.span.start.max(self.calm));
         // Refusals get some time to end too.
-        if visits.still_refused().is_some() && step.now.since(self.calm) < step.rehearsed.patience {
+        if visits.still_refused().is_some() && !self.is_out_of_patience(step) {
             return Some(Trouble::Requests);
         }
         let known_until = traffic.oldest().unwrap_or(step.now);
@@ -194,10 +213,10 @@ impl Recovery {
                 let ((all, failed), error) =
                     (visits.count(&failure.kind, recent), failure.error.as_deref().unwrap_or_default());
                 let summary = format!(
-                    "`{}` still fails {waited} after the fault: {error}, in {failed} of its last {all} requests",
-                    failure.kind
+                    "{} still fails {waited} after the fault: {error}, in {failed} of its last {all} requests",
+                    failure.title()
                 );
-                (deepest_failure(&state.wiretap.calls_since(recent), step.now), summary.replace("``", ""))
+                (deepest_failure(&state.wiretap.calls_since(recent), step.now), summary)
             }
             (Trouble::Requests, None) => (None, format!("requests are still open {waited} after the fault")),
             (Trouble::Database(markers), _) => {
@@ -212,19 +231,19 @@ impl Recovery {
             ),
         };
         let service = culprit.map(|host| member.service_of(host));
-        if excuses(&self.settings, &summary, findings, step, state) {
-            return;
+        let failure = visits.last_failure().filter(|_| matches!(trouble, Trouble::Requests));
+        if let Some(doubt) = failure.and_then(Visit::doubt) {
+            return findings.undecided(check::RECOVERS, format!("{summary}; {doubt}"));
         }
-        let mut evidence = Vec::new();
-        if let Some(host) = culprit {
-            let (name, group) = (member.name_of(host), member.group_of(host));
-            evidence
-                .extend(state.last_lines.get(&host).map(|line| format!("the last line of `{name}`: {line}")));
-            if group.is_some_and(|it| it.launch().health.is_some()) && !state.unsteady.contains(&host) {
-                evidence
-                    .push(format!("the health check of `{name}` still passes, so nothing would restart it"));
-            }
+        if let Some((rule, help)) = old_address(step, state) {
+            return findings.violated(
+                check::RECOVERS,
+                rule.clone(),
+                format!("{rule}: {summary}"),
+                vec![help],
+            );
         }
+        let evidence = evidence_of(culprit, step, state);
         let rule = match (trouble, service) {
             (Trouble::Database(markers), _) => format!("`{}` does not answer again", markers.place),
             (_, Some(service)) => format!("`{service}` does not work again"),
@@ -257,16 +276,15 @@ impl Recovery {
 
     fn measure(&self, sources: Sources<'_>, findings: &mut Findings, step: &Step<'_>, state: &StackState) {
         let Sources { traffic, markers, visits } = sources;
+        if self.judges_whole_stack() {
+            calm::judge_broken(traffic, visits, self.settings.is_calm, findings);
+        }
         if visits.len() == 0 && markers.is_empty() {
             return;
         }
         let refused = visits.still_refused();
-        if let Some(visit) = refused {
-            let error = visit.error.as_deref().unwrap_or_default();
-            findings.warn(format!(
-                "at the end of a run, `{}` still gets {error}, which it did not get before",
-                visit.kind
-            ));
+        if let Some(visit) = refused.filter(|_| self.has_recovered) {
+            self.report_refusal(visit, visits, findings, step);
         }
         let mut measured = visits.measure((self.has_recovered && refused.is_none()).then_some(self.calm));
         measured.losses =
@@ -281,15 +299,47 @@ impl Recovery {
         let green = BTreeSet::from_iter(erring.filter(is_green).map(|host| step.member.service_of(host)));
         measured.green = green.into_iter().map(str::to_owned).collect();
         objectives::judge(&measured, &self.settings, &step.stack.written.objectives, findings);
+        losses::judge(&measured, &self.settings, &step.stack.written.objectives, findings);
         findings.measured = Some(measured);
     }
 
-    fn finish(&self, visits: &Visits, findings: &mut Findings, step: &Step<'_>, state: &StackState) -> bool {
+    fn report_refusal(&self, visit: &Visit, visits: &Visits, findings: &mut Findings, step: &Step<'_>) {
+        let (title, error) = (visit.title(), visit.error.as_deref().unwrap_or_default());
+        let summary = format!(
+            "{title} still gets {error} at the end, {} after the fault",
+            step.now.since(self.calm).rough()
+        );
+        let is_outdated = visits.first_success(&visit.kind).is_none();
+        match visit.doubt() {
+_ if is_outdated => findings.undecided(check::RECOVERS, format!("{title} gets {error}, and has never succeeded in this run; if the service has changed, write its requests under `requests`")),
+Some(doubt) => findings.undecided(check::RECOVERS, format!("{summary}; {doubt}")),
+None => findings.violated(check::RECOVERS, format!("{title} is refused for ever"), summary, Vec::new()),
+}
+    }
+
+    /// What is wrong without any fault is reported once among the experiments, and in each storm.
+    const fn judges_whole_stack(&self) -> bool {
+        self.settings.is_calm || self.settings.is_storm
+    }
+
+    fn finish(
+        &self,
+        (traffic, visits): (&Traffic, &Visits),
+        findings: &mut Findings,
+        step: &Step<'_>,
+        state: &StackState,
+    ) -> bool {
         let calls = state.wiretap.calls_since(Time::ZERO);
-        findings.count_requests(visits.len() + calls.iter().filter(|call| is_of_suite(call, step)).count());
+        let broken: usize = traffic.broken.values().map(|(_, count)| count).sum();
+        findings.count_requests(
+            visits.len() + broken + calls.iter().filter(|call| is_of_suite(call, step)).count(),
+        );
         let of_services = |call: &&&Call| {
             call.caller != step.member.address && !is_of_suite(call, step) && !call.name.is_empty()
         };
+        if self.judges_whole_stack() {
+            calm::judge_reach(step, findings);
+        }
         findings.judged(check::REQUESTS_END, calls.iter().filter(of_services).count());
         true
     }
@@ -316,20 +366,4 @@ fn report_stranded(call: &Call, step: &Step<'_>, findings: &mut Findings) {
         summary,
         vec![help],
     );
-}
-
-/// The host that answers the last failed call of a chain: it fails although none of its own calls does, or it fails to call.
-fn deepest_failure(calls: &[&Call], now: Time) -> Option<Address> {
-    let failed = Vec::from_iter(calls.iter().filter(|call| call.failure().is_some() && call.ended.is_some()));
-    let mut call = failed.iter().rfind(|call| call.caller.client().is_some())?;
-    for _ in 0..16 {
-        let is_inside = |inner: &&&&Call| {
-            inner.caller == call.callee && (call.began..=call.ended.unwrap_or(now)).contains(&inner.began)
-        };
-        match failed.iter().rfind(is_inside) {
-            Some(inner) if inner.is_http() => call = inner,
-            _ => break,
-        }
-    }
-    Some(call.callee)
 }

@@ -5,6 +5,7 @@ use stormglass_explore::resilience::TestResult;
 use stormglass_plan::secrets::stands_for;
 use stormglass_subject::log_lines::stable_words;
 
+use super::causes::old_address;
 use super::findings::{Findings, check};
 use super::visits::Step;
 use crate::system::host::calls::Call;
@@ -17,6 +18,7 @@ use crate::system::workloads::stack::Recover;
 /// A pool may fail once for each of its broken connections, up to this number.
 const MOST_BROKEN: usize = 24;
 const PAUSE: Duration = Duration::from_secs(2);
+const OWN_DATA: &str = "let each test begin with data of its own";
 
 /// The passes after the recovery. The last one begins when the patience is over.
 #[derive(Clone)]
@@ -95,7 +97,7 @@ pub(super) fn judge_first_passes(
             _ if settings.is_calm => TestResult::Failed,
             Some(_) => TestResult::HonestError,
             None if !was_held && has_missed_name(pass) => TestResult::HonestError,
-            None if was_held && !settings.only_warns && !is_opaque(pass, state, step) => TestResult::Failed,
+            None if was_held && !settings.is_doubtful && !is_opaque(pass, state, step) => TestResult::Failed,
             None => TestResult::Suspect,
         };
         note_tests(pass, result, step, findings);
@@ -115,11 +117,9 @@ pub(super) fn judge_first_passes(
                 let help = format!("the suite stood still for {waited} after the fault, so this is no matter of timing");
                 findings.violated(check::RESULTS, rule, summary, [pass.complaints(), vec![help]].concat());
             }
-            TestResult::Suspect if is_opaque(pass, state, step) => findings.warn(
-                "a failure of the suite under a fault was not judged, because its errors cannot be seen; only plain HTTP, SQL and Redis are read".to_owned(),
-            ),
-            TestResult::Suspect if settings.only_warns && was_held => {
-                findings.warn("a failure of the suite was not judged, because it also fails without the fault if it is held for a while".to_owned());
+            TestResult::Suspect if is_opaque(pass, state, step) => findings.undecided(check::RESULTS, format!("{} fails under a fault, and whether it got an error cannot be seen, because only plain HTTP, SQL and Redis are read; `checks: [-{}]` accepts that", culprit(pass, step).0, check::RESULTS)),
+            TestResult::Suspect if settings.is_doubtful && was_held => {
+                findings.undecided(check::RESULTS, format!("{} fails although its requests succeed, but also without the fault if it is held for a while; does it depend on something that expires?", culprit(pass, step).0));
             }
             TestResult::Suspect if settings.is_storm => findings.warn(format!(
                 "during a storm, {} fails although its requests succeed; its results may only have been late, so that was not judged",
@@ -205,12 +205,22 @@ impl Attempts {
             && findings.aborted.is_some()
             && error.is_none_or(|call| call.failure().is_none())
         {
-            return findings.warn(format!(
-                "{test} fails after a storm; tests that failed during it may have left data behind"
-            ));
+            return findings.undecided(check::SUITE_RECOVERS, format!("{test} fails after a storm, but tests that failed during it may have left data behind; {OWN_DATA}"));
         }
-        if excuses(settings, &summary, findings, step, state) {
-            return;
+        if settings.is_doubtful {
+            return findings.undecided(
+                check::SUITE_RECOVERS,
+                format!("{summary}, but also without the fault if it was aborted before; {OWN_DATA}"),
+            );
+        }
+        if let Some((rule, help)) = old_address(step, state) {
+            note_tests(pass, TestResult::Failed, step, findings);
+            return findings.violated(
+                check::SUITE_RECOVERS,
+                rule.clone(),
+                format!("{rule}: {summary}"),
+                vec![help],
+            );
         }
         let mut evidence = pass.complaints();
         let rule = match error {
@@ -227,31 +237,6 @@ impl Attempts {
         note_tests(pass, TestResult::Failed, step, findings);
         findings.violated(check::SUITE_RECOVERS, rule, summary, evidence);
     }
-}
-
-/// Whether a missing recovery is only a warning, which is then given.
-pub(super) fn excuses(
-    settings: &Recover,
-    summary: &str,
-    findings: &mut Findings,
-    step: &Step<'_>,
-    state: &StackState,
-) -> bool {
-    let old = state.old_address.filter(|(at, ..)| step.now.since(*at) < step.rehearsed.patience);
-    if let Some((_, caller, callee)) = old {
-        let (caller, callee) = (step.member.service_of(caller), step.member.service_of(callee));
-        let warning = format!(
-            "`{caller}` keeps the old address of `{callee}`, and never works again if a new container gets another one, which Docker does not rule out; let it look the name up again"
-        );
-        findings.old_addresses.extend((!findings.old_addresses.contains(&warning)).then(|| warning.clone()));
-        findings.warn(warning);
-    } else if settings.only_warns {
-        findings.warn(format!(
-            "the recovery was not judged, because this also happens without the fault: {}",
-            stable_words(summary)
-        ));
-    }
-    old.is_some() || settings.only_warns
 }
 
 /// What to call the test that has failed first, and the rule that it breaks.

@@ -2,6 +2,7 @@
 
 use std::net::SocketAddrV4;
 
+use stormglass_core::sorted::SortedMap;
 use stormglass_core::time::{Duration, Time};
 use stormglass_explore::resilience::Loss;
 use stormglass_files::programs::{Entry, UserRequest};
@@ -23,6 +24,8 @@ pub(super) struct Traffic {
     sent: u64,
     open: Vec<Open>,
     created: Vec<Created>,
+    /// The kinds of requests that have got the error of a server which they got in the rehearsal too, with its status and their number.
+    pub(super) broken: SortedMap<String, (u16, usize)>,
 }
 
 #[derive(Clone)]
@@ -48,6 +51,14 @@ struct Created {
     read: UserRequest,
     /// After the recovery: whether it exists, if the answer says so.
     exists: Option<Option<bool>>,
+    /// Whether a later thing has got its name.
+    is_replaced: bool,
+}
+
+impl Created {
+    fn may_appear(&self) -> bool {
+        !self.is_replaced && self.exists != Some(Some(true))
+    }
 }
 
 impl Traffic {
@@ -95,13 +106,15 @@ impl Traffic {
                 Ok(answer) => error_of_answer(answer.status, &answer.body),
                 Err(error) => Some(error.clone()),
             };
-            let error = error.filter(|it| !step.rehearsed.requests[request].usual.contains(it));
+            let is_usual =
+                error.as_ref().is_some_and(|it| step.rehearsed.requests[request].usual.contains(it));
+            let error = error.filter(|_| !is_usual);
             let is_acknowledged = error.is_none();
-            match error {
-                Some(error) if status.is_some_and(|it| it < 500 && it != 408 && it != 429) => {
-                    visits.add_refused(title(line), began..step.now, error);
+            match status {
+                Some(status @ 500..) if is_usual => {
+                    self.broken.entry(title(line)).or_insert((status, 0)).1 += 1;
                 }
-                error => visits.add(title(line), began..step.now, error),
+                _ => visits.add(title(line), began..step.now, error, status),
             }
             if let (Purpose::Request(request), Some(200..300), Ok(answer)) = (purpose, status, result)
                 && is_acknowledged
@@ -121,8 +134,8 @@ impl Traffic {
             .created
             .iter_mut()
             .filter(|it| has_names && it.request == request && it.read.request == read.request);
-        same.for_each(|it| it.exists = Some(Some(false)));
-        self.created.push(Created { request, read, exists: None });
+        same.for_each(|it| (it.exists, it.is_replaced) = (Some(Some(false)), true));
+        self.created.push(Created { request, read, exists: None, is_replaced: false });
     }
 
     /// Reads the next thing that was created. Returns whether all have been read.
@@ -135,6 +148,15 @@ impl Traffic {
             _ = self.open.last_mut().map(|it| it.fetch.poll(step.network, step.now));
         }
         next.is_none()
+    }
+
+    /// Whether a second read could find something that the first one has missed.
+    pub(super) fn has_misses(&self) -> bool {
+        self.created.iter().any(Created::may_appear)
+    }
+
+    pub(super) fn forget_misses(&mut self) {
+        self.created.iter_mut().filter(|it| it.may_appear()).for_each(|it| it.exists = None);
     }
 
     pub(super) fn losses(&self) -> Vec<Loss> {

@@ -26,12 +26,35 @@ pub(super) struct Step<'s> {
 pub(crate) struct Visits(Vec<Visit>);
 
 #[derive(Clone)]
-pub(super) struct Visit {
+pub(crate) struct Visit {
     pub(super) kind: String,
     pub(super) span: Range<Time>,
     pub(super) error: Option<String>,
-    /// Whether its error may be right for ever, such as a 401 after the loss of a session.
-    is_refused: bool,
+    /// The status of its answer, if it got one of HTTP.
+    status: Option<u16>,
+}
+
+impl Visit {
+    /// Its kind in a sentence. That of a marker has its own quotes.
+    pub(super) fn title(&self) -> String {
+        if self.kind.contains('`') { self.kind.clone() } else { format!("`{}`", self.kind) }
+    }
+
+    /// Whether a server that works has answered it with an error.
+    fn is_refused(&self) -> bool {
+        self.error.is_some() && self.status.is_some_and(|it| it < 500 && it != 408 && it != 429)
+    }
+
+    /// If the users themselves may be the cause of its error: what would settle that.
+    pub(super) fn doubt(&self) -> Option<&'static str> {
+        match self.status? {
+            401 | 403 => {
+                Some("the users may have lost their session; give them a lasting token under `headers`")
+            }
+            429 => Some("the users may have met a rate limit; raise that limit, or their `interval`"),
+            _ => None,
+        }
+    }
 }
 
 impl Step<'_> {
@@ -51,28 +74,41 @@ impl Step<'_> {
 }
 
 impl Visits {
-    pub(super) fn add(&mut self, kind: String, span: Range<Time>, error: Option<String>) {
-        self.0.push(Visit { kind, span, error, is_refused: false });
+    pub(super) fn add(
+        &mut self,
+        kind: String,
+        span: Range<Time>,
+        error: Option<String>,
+        status: Option<u16>,
+    ) {
+        self.0.push(Visit { kind, span, error, status });
     }
 
-    pub(super) fn add_refused(&mut self, kind: String, span: Range<Time>, error: String) {
-        self.0.push(Visit { kind, span, error: Some(error), is_refused: true });
+    /// When the first successful request of this kind began.
+    pub(super) fn first_success(&self, kind: &str) -> Option<Time> {
+        self.0.iter().find(|it| it.kind == kind && it.error.is_none()).map(|it| it.span.start)
+    }
+
+    /// The first failed request, unless its kind only began to work later. A server can take longer to start than it did in the rehearsal.
+    pub(crate) fn first_failure(&self) -> Option<&Visit> {
+        let counts = |it: &&Visit| self.first_success(&it.kind).is_none_or(|at| at < it.span.start);
+        self.0.iter().filter(|it| it.error.is_some()).find(counts)
     }
 
     /// A request that was refused, and after which none of its kind has succeeded.
     pub(super) fn still_refused(&self) -> Option<&Visit> {
         let is_last =
             |(index, own): &(usize, &Visit)| self.0[index + 1..].iter().all(|it| it.kind != own.kind);
-        self.0.iter().enumerate().filter(|(_, it)| it.is_refused).find(is_last).map(|(_, it)| it)
+        self.0.iter().enumerate().filter(|(_, it)| it.is_refused()).find(is_last).map(|(_, it)| it)
     }
 
-    pub(super) const fn len(&self) -> usize {
+    pub(crate) const fn len(&self) -> usize {
         self.0.len()
     }
 
     /// The failed request that began last. Refusals do not count.
     pub(super) fn last_failure(&self) -> Option<&Visit> {
-        self.0.iter().filter(|it| it.error.is_some() && !it.is_refused).max_by_key(|it| it.span.start)
+        self.0.iter().filter(|it| it.error.is_some() && !it.is_refused()).max_by_key(|it| it.span.start)
     }
 
     /// How many requests of a kind have begun since then, and how many of them have failed.
@@ -137,8 +173,8 @@ mod tests {
         let mut visits = Visits::default();
         for second in 0..30 {
             let span = at(second * 1_000)..at(second * 1_000 + 10);
-            visits.add("GET /health".to_owned(), span.clone(), None);
-            visits.add("GET /".to_owned(), span, failing.contains(&second).then(|| "503".to_owned()));
+            visits.add("GET /health".to_owned(), span.clone(), None, None);
+            visits.add("GET /".to_owned(), span, failing.contains(&second).then(|| "503".to_owned()), None);
         }
         visits
     }

@@ -2,7 +2,7 @@
 
 use crate::probes::{KINDS, Kind, Login, Reply, Task};
 use stormglass_core::id::NodeId;
-use stormglass_files::programs::rehearsed::{Probe, Rehearsed};
+use stormglass_files::programs::rehearsed::{Probe, Rehearsed, Untested};
 use stormglass_linux::listeners;
 use stormglass_plan::problem::Problem;
 
@@ -62,6 +62,7 @@ pub(super) fn rehearse(stage: &mut Stage<'_>, rehearsed: &mut Rehearsed) -> Resu
                     return Err(Problem::new(path, format!("`{service}` takes no markers: {why}")));
                 }
                 Err(why) => {
+                    rehearsed.untested.push(Untested::Database(service.to_owned()));
                     rehearsed.gaps.push(format!(
                         "the lost writes of `{service}` ({}) are not measured: {why}; correct that under `databases.{service}`",
                         kind.title

@@ -1,4 +1,4 @@
-//! Finds the requests of HTTP that work without faults: the written ones, or else the pages that a visitor would find.
+//! Finds the requests of HTTP that users send: the written ones, or else the pages that a visitor would find.
 
 use stormglass_core::time::{Duration, Time};
 use stormglass_files::programs::rehearsed::{Rehearsed, Visit};
@@ -30,6 +30,10 @@ const AVOIDED: [&str; 12] = [
 struct Rehearsal<'a, 'r> {
     stage: &'a mut Stage<'r>,
     number: u64,
+    /// Whether the requests are guessed. One that gets the error of a server is then sent all the same, so that a check reports it.
+    is_guessing: bool,
+    /// What the first of those has got.
+    broken: Option<String>,
 }
 
 /// Why a request is not sent.
@@ -41,7 +45,7 @@ struct Failure {
 
 pub(super) fn await_entries(stage: &mut Stage<'_>) -> Time {
     let (entries, mut answered, deadline) = (stage.entries(), Time::ZERO, stage.now + PATIENCE);
-    let mut rehearsal = Rehearsal { stage, number: 0 };
+    let mut rehearsal = Rehearsal { stage, number: 0, is_guessing: false, broken: None };
     for entry in &entries {
         let (node, mut has_waited) = (rehearsal.stage.nodes_of(&entry.to)[0], false);
         loop {
@@ -81,8 +85,9 @@ pub(super) fn rehearse(
 ) -> Result<Vec<Time>, Problem> {
     let (mut entries, written) = (stage.entries(), stage.stack().written.clone());
     entries.retain(|entry| !databases.contains(&entry.to));
-    let (mut rehearsal, mut failures) = (Rehearsal { stage, number: FIRST_NUMBER }, Vec::new());
-    let mut visits = Vec::new();
+    let is_guessing = written.requests.is_none() || written.made_from.is_some();
+    let mut rehearsal = Rehearsal { stage, number: FIRST_NUMBER, is_guessing, broken: None };
+    let (mut visits, mut failures) = (Vec::new(), Vec::new());
     for (index, request) in written.written_requests().iter().enumerate() {
         match rehearsal.place(request, &entries) {
             Ok(entry) => visits.push(Visit {
@@ -118,6 +123,7 @@ pub(super) fn rehearse(
         return Err(Problem::new(format!("params.stack.requests[{index}]"), message));
     }
     describe(&visits, &failures, rehearsal.stage, rehearsed);
+    rehearsed.guesses.extend(rehearsal.broken);
     rehearsed.requests = visits;
     Ok(rounds)
 }
@@ -173,6 +179,12 @@ fn describe(visits: &[Visit], failures: &Failures, stage: &Stage<'_>, rehearsed:
     }
 }
 
+/// The status, and the body unless that is a page.
+fn quoted(answer: &HttpAnswer) -> String {
+    let body = Some(answer.body.trim_ascii()).filter(|it| !it.starts_with(b"<")).unwrap_or_default();
+    format!("{} {}", answer.status, excerpt(body)).trim_end().to_owned()
+}
+
 fn page(path: &str) -> UserRequest {
     UserRequest::new(format!("GET {path}"))
 }
@@ -190,15 +202,18 @@ impl Rehearsal<'_, '_> {
         }
     }
 
-    /// The answer, if its status is less than `bad`.
+    /// The answer, if its status is less than `bad`, or if it is the error of a server at a guessed request.
     fn judged(&mut self, entry: &Entry, request: &UserRequest, bad: u16) -> Result<HttpAnswer, Failure> {
         let since = self.stage.now;
         let (text, is_of_server) = match self.fetch(entry, request) {
             Ok(answer) if answer.status < bad => return Ok(answer),
             Ok(answer) => {
-                let body =
-                    Some(answer.body.trim_ascii()).filter(|it| !it.starts_with(b"<")).unwrap_or_default();
-                (format!("{} {}", answer.status, excerpt(body)).trim_end().to_owned(), answer.status >= 500)
+                // A server answers 501 to a method that it does not know.
+                let is_of_server = answer.status >= 500 && answer.status != 501;
+                if is_of_server && self.is_guessing {
+                    return Ok(answer);
+                }
+                (quoted(&answer), is_of_server)
             }
             Err(why) if why.contains("refused") => {
                 (format!("nothing listens on port {} of `{}`", entry.port, entry.to), true)
@@ -213,9 +228,10 @@ impl Rehearsal<'_, '_> {
 
     /// The first entry at which a written request succeeds.
     fn place(&mut self, request: &UserRequest, entries: &[Entry]) -> Result<Entry, Failure> {
-        let mut best: Option<Failure> = None;
+        let (mut best, mut broken): (Option<Failure>, _) = (None, None);
         for entry in entries.iter().filter(|entry| request.to.as_ref().is_none_or(|to| *to == entry.to)) {
             match self.judged(entry, request, 400) {
+                Ok(answer) if answer.status >= 500 => _ = broken.get_or_insert(entry),
                 Ok(_) => return Ok(entry.clone()),
                 Err(failure)
                     if best
@@ -228,7 +244,7 @@ impl Rehearsal<'_, '_> {
             }
         }
         let text = "its service publishes no port; name one under `entries`".to_owned();
-        Err(best.unwrap_or(Failure { text, is_of_server: true }))
+        broken.cloned().ok_or(best.unwrap_or(Failure { text, is_of_server: true }))
     }
 
     /// The first page of an entry, the one to which it leads, and a few of its links. Any answer but an error shows that a server works.
@@ -246,13 +262,10 @@ impl Rehearsal<'_, '_> {
                     for link in links {
                         open.extend((!open.contains(&link)).then_some(link));
                     }
-                    found.push(Visit {
-                        entry: entry.clone(),
-                        written: None,
-                        page: path,
-                        reads_back: false,
-                        usual: Vec::new(),
-                    });
+                    found.push(Visit::of_page(entry.clone(), path));
+                }
+                Err(_) if index == 0 && self.is_hidden(entry) => {
+                    found.push(Visit::of_page(entry.clone(), path));
                 }
                 Err(failure) if index == 0 && !failure.text.starts_with(|it: char| it.is_ascii_digit()) => {
                     let why = failure.text.split(';').next().unwrap_or_default();
@@ -268,6 +281,14 @@ impl Rehearsal<'_, '_> {
         found
     }
 
+    /// Whether its server listens, but where none of its published ports leads.
+    fn is_hidden(&mut self, entry: &Entry) -> bool {
+        let node = self.stage.nodes_of(&entry.to)[0];
+        self.stage
+            .node(node)
+            .is_some_and(|it| it.misses_published_ports().is_some() && !it.is_reached_at(entry.port))
+    }
+
     /// If only its `then` fails, the request is sent without that.
     fn visit(
         &mut self,
@@ -275,6 +296,10 @@ impl Rehearsal<'_, '_> {
         request: &UserRequest,
         failures: &mut Failures,
     ) -> Result<(), Failure> {
+        if visit.written.is_none() && self.is_hidden(&visit.entry) {
+            return Ok(());
+        }
+        let since = self.stage.now;
         let mut answers =
             vec![self.judged(&visit.entry, request, if visit.written.is_some() { 400 } else { 500 })?];
         if let Some(then) = &request.then {
@@ -301,6 +326,11 @@ impl Rehearsal<'_, '_> {
                     visit.reads_back = false;
                 }
             }
+        }
+        if let Some(answer) = answers.iter().find(|it| it.status >= 500 && self.broken.is_none()) {
+            let (title, text) =
+                (request_title(&request.request), quoted(answer) + &self.stage.explain(since));
+            self.broken = Some(format!("without any fault, `{title}` gets {text}"));
         }
         for error in answers.iter().filter_map(|it| error_of_answer(it.status, &it.body)) {
             visit.usual.extend((!visit.usual.contains(&error)).then_some(error));

@@ -55,11 +55,17 @@ pub(super) fn rehearse(stage: &mut Stage<'_>, rehearsed: &mut Rehearsed) -> Resu
     if first.tests.is_empty() {
         rehearsed.guesses.push(format!("the suite `{name}` writes no JUnit file, so it counts as one test"));
     }
+    // A name with a time or a random value in it is not there a second time.
+    let again = BTreeSet::from_iter(second.iter().flat_map(|it| &it.tests).map(|(name, _)| name));
+    let passing =
+        BTreeSet::from_iter(first.tests.iter().map(|(name, _)| name).filter(|it| again.contains(it)));
+    let passing = passing.into_iter().map(|name| checksum(name)).collect();
     let lasts = first.ended.unwrap_or(first.began).since(first.began).rounded();
     Ok(Some(Suite {
         lasts,
         repeats,
         usual_errors,
+        passing,
         repeating: passed.map(|(name, _)| checksum(name)).collect(),
     }))
 }

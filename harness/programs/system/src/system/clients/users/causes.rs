@@ -1,0 +1,45 @@
+//! Looks for the service that is to blame if requests fail.
+
+use stormglass_core::id::Address;
+use stormglass_core::time::Time;
+
+use super::visits::Step;
+use crate::system::host::calls::Call;
+use crate::system::host::stack_state::StackState;
+
+/// The host that answers the last failed call of a chain: it fails although none of its own calls does, or it fails to call.
+pub(super) fn deepest_failure(calls: &[&Call], now: Time) -> Option<Address> {
+    let failed = Vec::from_iter(calls.iter().filter(|call| call.failure().is_some() && call.ended.is_some()));
+    let mut call = failed.iter().rfind(|call| call.caller.client().is_some())?;
+    for _ in 0..16 {
+        let is_inside = |inner: &&&&Call| {
+            inner.caller == call.callee && (call.began..=call.ended.unwrap_or(now)).contains(&inner.began)
+        };
+        match failed.iter().rfind(is_inside) {
+            Some(inner) if inner.is_http() => call = inner,
+            _ => break,
+        }
+    }
+    Some(call.callee)
+}
+
+/// What is known about the host that fails.
+pub(super) fn evidence_of(culprit: Option<Address>, step: &Step<'_>, state: &StackState) -> Vec<String> {
+    let Some(host) = culprit else { return Vec::new() };
+    let (name, group) = (step.member.name_of(host), step.member.group_of(host));
+    let line = state.last_lines.get(&host).map(|line| format!("the last line of `{name}`: {line}"));
+    let is_green = group.is_some_and(|it| it.launch().health.is_some()) && !state.unsteady.contains(&host);
+    let green =
+        is_green.then(|| format!("the health check of `{name}` still passes, so nothing would restart it"));
+    line.into_iter().chain(green).collect()
+}
+
+/// The rule and the remedy, if a service has recently called an address that a container has left.
+pub(super) fn old_address(step: &Step<'_>, state: &StackState) -> Option<(String, String)> {
+    let (_, caller, callee) =
+        state.old_address.filter(|(at, ..)| step.now.since(*at) < step.rehearsed.patience)?;
+    let (caller, callee) = (step.member.service_of(caller), step.member.service_of(callee));
+    let help =
+        format!("Docker may give a new container another address, so let `{caller}` look the name up again");
+    Some((format!("`{caller}` keeps the old address of `{callee}`"), help))
+}

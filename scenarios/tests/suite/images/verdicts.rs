@@ -1,0 +1,156 @@
+//! A stack that is broken or untested does not pass. The first line of each file in `snapshots/inputs/verdicts` says what is wrong with it.
+
+use std::fs;
+
+use serde_json::json;
+use tempfile::{TempDir, tempdir};
+
+use super::building::{Layer, layout};
+use super::{run, write};
+
+const INPUTS: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/../snapshots/inputs/verdicts");
+const QUICK: &str = "--set seeds=1 --no-shrink";
+
+fn stacks() -> TempDir {
+    let folder = tempdir().unwrap();
+    for file in fs::read_dir(INPUTS).unwrap().map(Result::unwrap) {
+        fs::copy(file.path(), folder.path().join(file.file_name())).unwrap();
+    }
+    let layer = Layer::new().programs(&["/usr/bin/perl"]).file("tmp/empty", "").bytes();
+    layout(&folder.path().join("image"), "tiny-perl:latest", &json!({ "Env": ["PATH=/bin"] }), &[layer]);
+    run(&folder, "unpack oci:image", 0);
+    folder
+}
+
+#[track_caller]
+fn shows(folder: &TempDir, line: &str, code: i32, phrase: &str) -> String {
+    let report = run(folder, line, code);
+    let words = Vec::from_iter(report.split_whitespace()).join(" ");
+    assert!(words.contains(phrase), "`{phrase}` is not in the output of `{line}`:\n{report}");
+    report
+}
+
+/// Writes `edited.yaml`.
+#[track_caller]
+fn edit(folder: &TempDir, file: &str, old: &str, new: &str) {
+    let text = fs::read_to_string(folder.path().join(file)).unwrap();
+    assert!(text.contains(old), "`{old}` is not in {text}");
+    write(folder, "edited.yaml", &text.replace(old, new));
+}
+
+#[test]
+#[ignore = "runs many real processes: just servers-test"]
+fn harm_without_a_fault_is_a_violation() {
+    let folder = stacks();
+    for (file, phrase) in [
+        ("always-500", "works-without-faults: `GET /` gets 500 without any fault"),
+        ("loopback", "works-without-faults: `GET /` fails without any fault"),
+        ("wears-out", "works-without-faults: `GET /` fails without any fault: 500"),
+        ("daemon", "its program has gone into the background"),
+        ("crashes", "no fault explains it"),
+    ] {
+        shows(&folder, &format!("run {file}.yaml {QUICK}"), 1, phrase);
+    }
+    for file in ["always-500", "loopback", "daemon"] {
+        run(&folder, &format!("run {file}.yaml --seeds 1 --no-shrink"), 1);
+    }
+}
+
+#[test]
+#[ignore = "runs many real processes: just servers-test"]
+fn harm_that_outlasts_the_recovery_is_a_violation() {
+    let folder = stacks();
+    run(&folder, "run correct.yaml", 0);
+    for (file, phrase) in [
+        ("lost-writes", "writes-kept: acknowledged writes of `POST /items` are lost"),
+        ("error-for-ever", "`GET /` still gets 200 with an error at the end"),
+        ("old-address", "`web` keeps the old address of `store`"),
+        ("skipped-suite", "it passes without faults, and is now skipped"),
+    ] {
+        shows(&folder, &format!("run {file}.yaml {QUICK}"), 1, phrase);
+    }
+    edit(
+        &folder,
+        "skipped-suite.yaml",
+        r#"q(<testsuite><testcase name="pays">), $$skip ? "<skipped/>" : "", "</testcase></testsuite>""#,
+        r#"$$skip ? "<testsuite/>" : q(<testsuite><testcase name="pays"/></testsuite>)"#,
+    );
+    shows(&folder, &format!("run edited.yaml {QUICK}"), 1, "it has 0 tests, and 1 without faults");
+}
+
+#[test]
+#[ignore = "runs many real processes: just servers-test"]
+fn a_lost_write_fails_in_each_mode_and_format_unless_an_objective_allows_it() {
+    let folder = stacks();
+    for (format, phrase) in
+        [("github", "::error "), ("junit", "type=\"writes-kept\""), ("markdown", "VIOLATED")]
+    {
+        shows(&folder, &format!("run lost-writes.yaml {QUICK} --format {format}"), 1, phrase);
+    }
+    shows(&folder, "run lost-writes.yaml --seeds 16 --no-shrink", 1, "writes-kept");
+    shows(&folder, "run lost-writes-objective.yaml --seeds 16 --no-shrink", 1, "writes-kept");
+    edit(&folder, "lost-writes-objective.yaml", "lost-writes: 0", "lost-writes: 40, fault: power-loss");
+    run(&folder, "run edited.yaml", 0);
+    edit(&folder, "lost-writes-objective.yaml", "lost-writes: 0", "lost-writes: 40, fault: killed");
+    shows(&folder, &format!("run edited.yaml {QUICK}"), 1, "writes-kept");
+}
+
+#[test]
+#[ignore = "runs many real processes: just servers-test"]
+fn a_doubt_is_undecided_until_the_project_settles_it() {
+    let folder = stacks();
+    for (file, check, phrase) in [
+        ("charged-twice", "executed-once", "`bank` writes both times"),
+        ("opaque-suite", "suite-results", "whether it got an error cannot be seen"),
+        ("all-401", "stack-exercised", "no request of the users reaches a service behind"),
+    ] {
+        shows(&folder, &format!("run {file}.yaml {QUICK}"), 3, phrase);
+        edit(
+            &folder,
+            &format!("{file}.yaml"),
+            "x-stormglass:",
+            &format!("x-stormglass:\n  checks: [-{check}]"),
+        );
+        run(&folder, &format!("run edited.yaml {QUICK}"), 0);
+    }
+    edit(&folder, "all-401.yaml", "x-stormglass:", "x-stormglass:\n  checks: [-exercised]");
+    shows(&folder, "run edited.yaml", 2, "x-stormglass.checks[0]");
+    edit(&folder, "all-401.yaml", "x-stormglass:", "x-stormglass:\n  headers: { Authorization: Bearer abc }");
+    shows(&folder, &format!("run edited.yaml {QUICK}"), 1, "`web` does not work again");
+    edit(&folder, "always-500.yaml", "500, ", "404, ");
+    shows(&folder, "run edited.yaml --seeds 1", 3, "each request of the users is refused");
+    edit(&folder, "wears-out.yaml", "(500, ", "(429, ");
+    shows(&folder, &format!("run edited.yaml {QUICK}"), 3, "rate limit");
+}
+
+#[test]
+#[ignore = "runs many real processes: just servers-test"]
+fn the_printed_entry_accepts_one_broken_page() {
+    let (folder, line) = (stacks(), &format!("run edited.yaml {QUICK}"));
+    edit(
+        &folder,
+        "always-500.yaml",
+        "serve { ",
+        r#"serve { return 200, q(<a href="/report">) if $$_[0] eq "GET /"; "#,
+    );
+    let report = shows(&folder, line, 1, "`web` is needed for `GET /`");
+    let entry = report.split_once("in the Compose file:\n").unwrap().1.lines();
+    let entry = Vec::from_iter(entry.take_while(|it| it.starts_with("          "))).join("\n");
+    edit(&folder, "edited.yaml", "services:", &format!("x-stormglass:\n  known:\n{entry}\nservices:"));
+    run(&folder, line, 0);
+    edit(&folder, "edited.yaml", r#""/report">"#, r#""/report"><a href="/stock">"#);
+    shows(&folder, line, 1, "`GET /stock` gets 500");
+}
+
+#[test]
+#[ignore = "runs many real processes: just servers-test"]
+fn a_kept_failure_keeps_the_answers_of_its_rehearsal() {
+    let folder = stacks();
+    run(&folder, "keep kept-locked.yaml --seed 800000000000002 --name pool", 0);
+    write(&folder, "locked", "");
+    shows(&folder, "run --kept", 3, "`GET /` gets 401, and has never succeeded");
+    fs::remove_file(folder.path().join("locked")).unwrap();
+    edit(&folder, "kept-locked.yaml", "$$dead ||=", "$$dead =");
+    fs::rename(folder.path().join("edited.yaml"), folder.path().join("kept-locked.yaml")).unwrap();
+    shows(&folder, "run --kept", 0, "1 of 1 as expected");
+}
