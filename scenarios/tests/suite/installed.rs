@@ -60,12 +60,9 @@ fn a_kept_plan_in_which_nothing_succeeds_is_not_fully_checked() {
     fs::create_dir_all(folder.path().join("snapshots/regressions")).unwrap();
     for (end, is_checked) in [("2s", true), ("1ms", false)] {
         fs::write(folder.path().join("snapshots/regressions/a.toml"), plan.replace("END", end)).unwrap();
-        let report = run(&folder, "run --all --seeds 1", 0);
-        assert!(
-            report.contains("1 kept plan STALE") && !report.contains("everything as expected"),
-            "{report}"
-        );
-        assert_eq!(report.contains("1 kept plan NOT fully checked"), !is_checked, "{report}");
+        let report = run(&folder, "run --all --seeds 1", 3);
+        assert!(report.contains("STALE") && !report.contains("everything as expected"), "{report}");
+        assert_eq!(report.contains("linearizable was NOT CHECKED"), !is_checked, "{report}");
         let page = run(&folder, "replay snapshots/regressions/a.toml", 0);
         assert_eq!(page.contains("linearizable was NOT CHECKED"), !is_checked, "{page}");
     }

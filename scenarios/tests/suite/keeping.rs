@@ -87,7 +87,7 @@ fn it_fails_after_an_edit_and_passes_with_evidence_after_the_fix() {
     shows(&folder, &format!("replay {plan}"), 1, &["linearizable"]);
 
     edit(&folder, KEPT, BUG, "");
-    shows(&folder, "run --kept --deny-stale", 0, &["runs when kept; now 0 of", "1 of 1 as expected"]);
+    shows(&folder, "run --kept", 0, &["runs when kept; now 0 of", "1 of 1 as expected"]);
     shows(&folder, &format!("replay {KEPT}"), 0, &["this is not the run that was kept"]);
     let text = read(&folder, KEPT);
     shows(&folder, "keep --renew", 0, &["needs no renewal"]);
@@ -102,18 +102,18 @@ fn it_is_stale_without_its_situation_until_it_is_renewed() {
     shows(
         &folder,
         "run --kept",
-        0,
+        3,
         &["STALE", "does not show that its bug is fixed", &format!("keep --renew {KEPT}")],
     );
-    shows(&folder, "run --kept --format junit", 0, &["kept/mine::stale", "<skipped", "keep --renew"]);
-    shows(&folder, "run --kept --format github", 0, &["::warning file=snapshots/regressions/mine.toml"]);
-    shows(&folder, "run --kept --deny-stale --format junit", 3, &["<error"]);
+    shows(&folder, "run --kept --format junit", 3, &["kept/mine", "<error", "keep --renew"]);
+    shows(&folder, "run --kept --format github", 3, &["::warning file=snapshots/regressions/mine.toml"]);
+
     std::fs::write(folder.path().join("compose.yaml"), "services: {}").unwrap();
     shows(&folder, "run compose.yaml --kept", 2, &["`compose.yaml` is not the file of a kept failure"]);
 
     edit(&folder, KEPT, BUG, "");
     shows(&folder, "keep --renew", 0, &["renewed"]);
-    shows(&folder, "run --kept --deny-stale", 0, &["did not fail when renewed"]);
+    shows(&folder, "run --kept", 0, &["did not fail when renewed"]);
     edit(&folder, KEPT, "system = \"raft\"\n", &format!("system = \"raft\"\n{BUG}"));
     run(&folder, "run --kept", 1);
 }
@@ -189,7 +189,7 @@ fn an_older_file_gets_nearby_runs_and_is_upgraded() {
     // With the fix, the first plan ends before anything is committed.
     for (input, code, result) in [
         ("raft-ends-too-soon.toml", 3, ["UNDECIDED", "the check had nothing to judge"]),
-        ("raft-other-heartbeat.toml", 3, ["STALE", "has only an exact plan"]),
+        ("raft-other-heartbeat.toml", 0, ["nearby runs pass", "seeds of its scenario show no violation"]),
     ] {
         let (folder, text) = (tempdir().unwrap(), read(INPUTS, input));
         write(&folder, KEPT, &text);
@@ -199,10 +199,10 @@ fn an_older_file_gets_nearby_runs_and_is_upgraded() {
         shows(&folder, &format!("replay {KEPT}"), 1, &["this is the recorded digest"]);
 
         write(&folder, KEPT, &text.replace("\nbug =", "\n# bug ="));
-        shows(&folder, "run --kept --deny-stale", code, &result);
+        shows(&folder, "run --kept", code, &result);
         shows(&folder, "keep --renew", 0, &["taken to be fixed"]);
         assert!(read(&folder, KEPT).contains("\n# bug ="));
-        run(&folder, "run --kept --deny-stale", 0);
+        run(&folder, "run --kept", 0);
     }
 }
 
@@ -216,11 +216,11 @@ fn an_answer_in_two_writes_hides_nothing_and_a_fix_in_the_scenario_counts() {
     edit(&folder, "server.py", "PIECES = 1", "PIECES = 2");
     shows(&folder, "run --kept", 1, &["linearizable"]);
     edit(&folder, SCENARIO, "\"early\"]", "\"none\"]");
-    shows(&folder, "run --kept --deny-stale", 0, &["follows its scenario in program.store.command"]);
+    shows(&folder, "run --kept", 0, &["follows its scenario in program.store.command"]);
     edit(&folder, KEPT, "\nfollows =", "\n# follows =");
     run(&folder, "run --kept", 1);
     write(&folder, "server.py", "raise SystemExit(1)");
-    assert!(!run(&folder, "run --kept", 1).contains("STALE"));
+    assert!(!run(&folder, "run --kept", 3).contains("STALE"));
 }
 
 #[cfg(all(target_os = "linux", target_arch = "x86_64"))]
@@ -234,9 +234,9 @@ fn long_a_higher_threshold_fails_or_is_stale() {
     edit(&folder, "server.py", "8, False", "13, False");
     shows(&folder, "run --kept", 1, &["linearizable"]);
     edit(&folder, "server.py", "13, False", "1000, False");
-    shows(&folder, "run --kept --deny-stale", 3, &["STALE", "no file was renamed"]);
+    shows(&folder, "run --kept", 3, &["STALE", "no file was renamed"]);
     edit(&folder, "server.py", "1000, False", "8, True");
-    run(&folder, "run --kept --deny-stale", 0);
+    run(&folder, "run --kept", 0);
 }
 
 #[test]

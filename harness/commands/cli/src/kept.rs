@@ -4,7 +4,7 @@ use std::io::Write;
 use std::path::{Path, PathBuf};
 
 use stormglass_core::random::Seed;
-use stormglass_core::verdict::{Undecided, Verdict, Violation};
+use stormglass_core::verdict::{Verdict, Violation};
 use stormglass_explore::Case;
 use stormglass_explore::keep::Origin;
 use stormglass_files::{Source, compose_files};
@@ -69,8 +69,7 @@ pub(crate) fn portable(scenario: &str) -> String {
 #[derive(Default)]
 pub(crate) struct Judged {
     pub(crate) wrong: Vec<SideFailure>,
-    /// Those that have passed, but show nothing.
-    pub(crate) stale: Vec<SideFailure>,
+
     /// How many have passed with a warning.
     pub(crate) partly_checked: usize,
 }
@@ -97,10 +96,7 @@ pub(crate) fn judge_all(app: &App, files: &[PathBuf], out: &mut dyn Write) -> Re
             }
             Ok(passed) => {
                 judged.partly_checked += usize::from(passed.has_warned);
-                let Some(text) = passed.text(file) else { continue };
-                print(out, &text)?;
-                let verdict = Verdict::Unknown(Undecided { check: "stale".to_owned(), reason: text.clone() });
-                judged.stale.extend(passed.is_stale.then(|| side_failure(app, file, verdict, text)));
+                passed.text(file).iter().try_for_each(|text| print(out, text))?;
             }
             Err(page) => {
                 let violation =
@@ -113,10 +109,8 @@ pub(crate) fn judge_all(app: &App, files: &[PathBuf], out: &mut dyn Write) -> Re
         print(out, &format!("{page}\n"))?;
     }
     if !files.is_empty() {
-        let expected = files.len() - judged.wrong.len() - judged.stale.len();
-        let stale =
-            if judged.stale.is_empty() { String::new() } else { format!(", {} STALE", judged.stale.len()) };
-        print(out, &format!("kept plans: {expected} of {} as expected{stale}\n", files.len()))?;
+        let expected = files.len() - judged.wrong.len();
+        print(out, &format!("kept plans: {expected} of {} as expected\n", files.len()))?;
     }
     Ok(judged)
 }

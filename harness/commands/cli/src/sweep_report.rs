@@ -140,8 +140,6 @@ pub(crate) struct SweepReport<'a> {
     pub(crate) left_out: usize,
     /// The number of kept plans that have passed with a warning.
     pub(crate) partly_checked_plans: usize,
-    /// Those that are stale, unless that is an error.
-    pub(crate) stale_plans: &'a [SideFailure],
 }
 
 impl SweepReport<'_> {
@@ -228,9 +226,8 @@ impl SweepReport<'_> {
             let (scenario, file) = (&loaded.scenario, loaded.file().map(str::to_owned));
             Ok(ScenarioResult { scenario, file, tally, outcome: Outcome::Unknown, failures: Vec::new() })
         });
-        let stale =
-            self.stale_plans.iter().map(|plan| Ok(ScenarioResult { outcome: Outcome::Ok, ..plan.result() }));
-        let results = results.chain(not_run).chain(stale);
+
+        let results = results.chain(not_run);
         let text = write(&results.collect::<Result<Vec<_>, _>>()?, &surveys);
         out.write_all(text.as_bytes()).map_err(|error| not_printed(&error))
     }
@@ -245,8 +242,7 @@ impl SweepReport<'_> {
         let files = (self.left_out > 0).then(|| format!("{} LEFT OUT", count(self.left_out, "file")));
         let plans = (self.partly_checked_plans > 0)
             .then(|| format!("{} NOT fully checked", count(self.partly_checked_plans, "kept plan")));
-        let stale = (!self.stale_plans.is_empty())
-            .then(|| format!("{} STALE", count(self.stale_plans.len(), "kept plan")));
+
         let gaps: usize = results.iter().flat_map(|result| &result.resilience).map(|it| it.gaps.len()).sum();
         let gaps =
             (gaps > 0).then(|| format!("{} of the resilience report NOT MEASURED", count(gaps, "part")));
@@ -259,7 +255,6 @@ impl SweepReport<'_> {
             .chain(gaps)
             .chain(files)
             .chain(plans)
-            .chain(stale)
             .chain(beyond::total(results))
             .collect()
     }

@@ -68,12 +68,6 @@ impl ScenarioResult<'_> {
 
     /// The name of each claim that a result of `ok` says nothing about, and a sentence that says why.
     fn omissions(&self) -> Vec<(String, String)> {
-        // A kept failure passes with an undecided run if it is stale.
-        if let (Outcome::Ok, [ReportedFailure { verdict: Verdict::Unknown(it), .. }]) =
-            (self.outcome, &self.failures[..])
-        {
-            return vec![(it.check.clone(), it.reason.clone())];
-        }
         let claims = self.tally.claims(self.scenario);
         let omissions = claims.omissions().filter(|_| self.outcome == Outcome::Ok);
         omissions.map(|claim| (claim.name.clone(), claim.sentence())).collect()

@@ -146,7 +146,7 @@ impl PlainTest {
     /// The page of the first one that has another result than it expects.
     pub fn run_kept(&self) -> Result<(), String> {
         warn_about_orphans();
-        if kept::judging::denies_stale()?
+        if orphans::are_errors()?
             && let Some(warning) = orphans::warnings().pop()
         {
             return Err(warning);

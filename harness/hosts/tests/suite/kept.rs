@@ -36,7 +36,7 @@ fn long_a_slow_restart_is_not_taken_for_a_fix() {
     let run = |switches: &[&str], arguments: &str| {
         let mut test = Command::new(env::current_exe().unwrap());
         test.args(["--exact", "kept::example", "--ignored"]).current_dir(folder);
-        test.envs(switches.iter().map(|name| (name, "1"))).env("STORMGLASS_DENY_STALE", "1");
+        test.envs(switches.iter().map(|name| (name, "1")));
         let output = test.env("STORMGLASS_ARGS", arguments).output().unwrap();
         (output.status.success(), String::from_utf8([output.stderr, output.stdout].concat()).unwrap())
     };

@@ -73,7 +73,8 @@ fn run(folder: &TempDir, test: &str, variables: &[(&str, &str)], passes: bool) -
 const BUG: (&str, &str) = ("BUG", "2000");
 const ONLY_KEPT: (&str, &str) = ("STORMGLASS_ARGS", "run --kept");
 
-fn survives(test: &str, edits: &[(&str, &str)]) {
+/// `is_stale` says whether the first edit takes the situation of the failure away.
+fn survives(test: &str, edits: &[(&str, &str)], is_stale: bool) {
     let folder = tempfile::tempdir().unwrap();
     let report = run(&folder, test, &[BUG], false);
     let plan = report.lines().rev().find_map(|line| line.strip_prefix(" plan     ")).expect(&report);
@@ -84,22 +85,19 @@ fn survives(test: &str, edits: &[(&str, &str)]) {
             &["VIOLATED", "The plan kept in"],
         );
     }
-    // Such an edit can make it stale, and a renewal with the fix must leave it armed.
-    run(&folder, test, &[ONLY_KEPT, edits[0]], true);
+    assert_eq!(run(&folder, test, &[ONLY_KEPT, edits[0]], !is_stale).contains("STALE"), is_stale);
+    // A renewal with the fix must leave it armed.
     run(&folder, test, &[("STORMGLASS_ARGS", "keep --renew"), edits[0]], true);
-    assert_contains(
-        &run(&folder, test, &[ONLY_KEPT, edits[0], ("STORMGLASS_DENY_STALE", "1")], true),
-        &["now 0 of"],
-    );
+    assert_contains(&run(&folder, test, &[ONLY_KEPT, edits[0]], true), &["now 0 of"]);
     run(&folder, test, &[ONLY_KEPT, edits[0], BUG], false);
 }
 
 #[test]
 fn a_much_slower_server_hides_nothing() {
-    survives("counter", &[("START", "700"), ("BATCH", "15"), ("SPARE", "1")]);
+    survives("counter", &[("START", "700"), ("BATCH", "15"), ("SPARE", "1")], true);
 }
 
 #[test]
 fn an_assertion_is_not_judged_under_a_former_fault() {
-    survives("outage", &[("SHORTER", "500")]);
+    survives("outage", &[("SHORTER", "500")], false);
 }

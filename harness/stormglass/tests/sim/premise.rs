@@ -59,15 +59,14 @@ fn a_minimized_assertion_passes_with_the_fix() {
 
         run(&[("STORMGLASS_ARGS", &format!("keep {plan}")), ("BUG", "1")], true);
         assert_contains(&run(&[("BUG", "1")], false), &["The plan kept in"]);
-        assert_contains(&run(&[("STORMGLASS_DENY_STALE", "1")], true), &["runs when kept; now 0 of"]);
+        assert_contains(&run(&[], true), &["runs when kept; now 0 of"]);
 
         // A file with only a plan is stale until it is renewed.
         let kept = folder.path().join("snapshots/tests").read_dir().unwrap().next().unwrap().unwrap().path();
         std::fs::copy(folder.path().join(plan), kept.join("older.toml")).unwrap();
-        assert_contains(&run(&[], true), &["STALE", "STORMGLASS_ARGS='keep --renew snapshots/tests/"]);
-        run(&[("STORMGLASS_DENY_STALE", "1")], false);
+        assert_contains(&run(&[], false), &["STALE", "STORMGLASS_ARGS='keep --renew snapshots/tests/"]);
         run(&[("STORMGLASS_ARGS", "keep --renew")], true);
-        run(&[("STORMGLASS_DENY_STALE", "1")], true);
+        run(&[], true);
         std::fs::rename(&kept, kept.with_extension("renamed")).unwrap();
         assert_contains(&run(&[("STORMGLASS_DENY_STALE", "1")], false), &["NOT RUN"]);
     }

@@ -17,7 +17,6 @@ use stormglass_files::compose_files::is_compose;
 use stormglass_plan::scenario::Scenario;
 use stormglass_report::reach::Reached;
 use stormglass_runner::alerts::{AlertCheck, needs_promtool};
-use stormglass_runner::kept::judging::denies_stale;
 
 use crate::app::App;
 use crate::args::{Jobs, seeds};
@@ -83,9 +82,6 @@ pub(crate) struct Run {
     /// Run only the kept failures, in all their forms. Name their files to select some of them
     #[arg(long, conflicts_with_all = ["all", "seeds", "set", "engine", "log", "faults", "availability", "all_conditions", "html", "details", "effort", "no_shrink"], help_heading = "Scenario options")]
     kept: bool,
-    /// Exit with 3 (undecided) if a kept failure is stale. STORMGLASS_DENY_STALE=1 does the same, also in tests
-    #[arg(long, help_heading = "Verdict options")]
-    deny_stale: bool,
 }
 
 impl Run {
@@ -97,7 +93,7 @@ impl Run {
 
     pub(crate) fn execute(&self, app: &App, out: &mut dyn Write) -> Result<ExitStatus, UsageError> {
         self.check_options()?;
-        let denies_stale = denies_stale().map_err(UsageError::new)? || self.deny_stale;
+
         // Everything is loaded before the first run, so that a typo does not end a long sweep.
         let mut sweeps = if self.kept { Vec::new() } else { self.prepare(app)? };
         let has_rows = self.is_tour() && self.report.format == ReportFormat::Text;
@@ -117,8 +113,7 @@ impl Run {
             return self.warn(&warnings, out).map(|()| ExitStatus::Undecided);
         }
         slow_build::warn(app, sweeps.iter().map(|sweep| (&sweep.loaded.scenario, &sweep.seeds)));
-
-        let kept::Judged { wrong: mut side_failures, mut stale, partly_checked } =
+        let kept::Judged { wrong: mut side_failures, partly_checked } =
             self.run_kept_plans(app, &sweeps, repeated, out)?;
         let (stoppable, scenarios) = (stop::stoppable(), sweeps.len());
         let until = if self.is_tour() && self.seeds.is_none() { Until::Judged } else { Until::Found };
@@ -135,7 +130,6 @@ impl Run {
             not_run: &not_run,
             left_out: app.left_out(&self.scenarios).len(),
             partly_checked_plans: partly_checked,
-            stale_plans: &[],
         };
         let mut printed = 0;
         let results = match has_rows {
@@ -155,12 +149,12 @@ impl Run {
         let stopped = stoppable.requested();
         side_failures.extend(correct_version::failures(app, &results)?);
         side_failures.extend(if self.all_conditions { unreached(&results) } else { Vec::new() });
-        side_failures.extend(stale.extract_if(.., |_| denies_stale));
+
         let least = side_failures.iter().map(SideFailure::exit_status).fold(ExitStatus::Ok, ExitStatus::max);
         if self.kept && self.report.format == ReportFormat::Text {
             return Ok(least);
         }
-        let report = SweepReport { stopped: stopped.then_some(scenarios), stale_plans: &stale, ..report };
+        let report = SweepReport { stopped: stopped.then_some(scenarios), ..report };
         report.print(&side_failures, &results[printed..], out)?;
         self.warn(&warnings, out)?;
         if !self.is_tour() {
@@ -199,11 +193,7 @@ impl Run {
         if self.availability && !matches!(self.report.format, ReportFormat::Text | ReportFormat::Json) {
             return Err(UsageError::new("`--availability` only works with --format text or json"));
         }
-        if self.deny_stale && !self.kept && !self.scenarios.is_empty() {
-            return Err(UsageError::new(
-                "`--deny-stale` has no effect, because named scenarios run without the kept failures; add --kept, or remove the names",
-            ));
-        }
+
         let text_only = [("--all", self.all), ("--faults", self.faults)];
         match text_only.iter().find(|(_, given)| *given && self.report.format != ReportFormat::Text) {
             Some((option, _)) => Err(UsageError::new(format!("`{option}` only works with --format text"))),

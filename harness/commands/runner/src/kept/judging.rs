@@ -19,10 +19,9 @@ use crate::output::{announce, warn_about};
 use crate::single_run::checks_of;
 use crate::{Console, files, plan_file, progress};
 
-const DENY_STALE: &str = "STORMGLASS_DENY_STALE";
-
 const OLDER: &str = "This plan was made on an older model.";
 const MUST_PASS: &str = "This plan was kept because it failed once. It must pass now.";
+const UNTESTED: &str = "No run of this kept failure could be decided, so nothing shows that its bug is fixed";
 const HAS_A_COPY: &str =
     " If you have changed a setting or a file of its scenario, change the plan's copy too.";
 const BUG_NOT_FOUND: &str = "This plan no longer finds the planted bug for which it was kept. If you changed the code on purpose, \
@@ -31,13 +30,12 @@ const BUG_NOT_FOUND: &str = "This plan no longer finds the planted bug for which
 /// A kept failure none of whose runs has another result than it expects.
 #[derive(Clone, Debug, Default)]
 pub struct Passed {
-    /// What its runs have shown, if there is anything to say.
+    /// What its runs have shown, if they have tested what it was kept for and there is anything to say.
     pub evidence: Option<String>,
-    /// Whether they do not show that the bug is fixed. The evidence then says why, and how to renew it.
-    pub is_stale: bool,
+
     /// Whether other warnings were printed.
     pub has_warned: bool,
-    /// If it is of an older model, and its runs have not tested what it was kept for: the page that says so.
+    /// If its runs have not tested what it was kept for: the page that says so.
     pub undecided: Option<String>,
 }
 
@@ -45,38 +43,17 @@ impl Passed {
     /// The evidence with the name of its file.
     #[must_use]
     pub fn text(&self, file: &Path) -> Option<String> {
-        Some(format!(
-            "{:<9} {}: {}",
-            if self.is_stale { "STALE" } else { " kept" },
-            file.display(),
-            self.evidence.as_ref()?
-        ))
+        Some(format!(" kept     {}: {}", file.display(), self.evidence.as_ref()?))
     }
 
     /// Prints the evidence, even if the test runner captures the output. Returns whether there was no warning.
     ///
     /// # Errors
-    /// If it is undecided, or if it is stale and the environment makes that an error.
+    /// If it is undecided.
     pub fn in_test(&self, file: &Path) -> Result<bool, String> {
         self.undecided.clone().map_or(Ok(()), Err)?;
-        match self.text(file) {
-            Some(text) if denies_stale()? && self.is_stale => return Err(text),
-            Some(text) => announce(&text),
-            None => {}
-        }
-        Ok(!self.is_stale && !self.has_warned)
-    }
-}
-
-/// Whether the environment makes a stale failure an error.
-///
-/// # Errors
-/// If its variable has an unknown value.
-pub fn denies_stale() -> Result<bool, String> {
-    match &*std::env::var_os(DENY_STALE).unwrap_or_default().to_string_lossy() {
-        "" | "0" | "false" => Ok(false),
-        "1" | "true" => Ok(true),
-        other => Err(format!("{DENY_STALE} is `{other}`, but must be 1 or 0")),
+        self.text(file).iter().for_each(|text| announce(text));
+        Ok(!self.has_warned)
     }
 }
 
@@ -201,6 +178,10 @@ impl<'j> Judge<'j> {
         let followed =
             list("it follows its scenario in", &self.kept.followed) + &list("its `origin` sets", set);
         match self.test() {
+            Tested::Exact if run(exact)?.verdict.violation().is_none() => {
+                let page = self.page_of_other(exact, &format!("{UNTESTED}{followed}."))?;
+                Ok(Passed { undecided: Some(page), ..passed })
+            }
             Tested::Exact if followed.is_empty() => Err(self.page(
                 exact,
                 run(exact)?,
@@ -219,15 +200,16 @@ impl<'j> Judge<'j> {
             Tested::Undecided { evidence, .. } => {
                 Ok(Passed { undecided: Some(self.undecided(&evidence)), ..passed })
             }
-            Tested::Passed(Evidence { counts, stale }) => {
-                let advice = stale.as_ref().map(|why| {
-                    format!("\n          This does not show that its bug is fixed: {why}.{}", self.renewal())
-                });
-                Ok(Passed {
-                    evidence: Some(counts + &followed + &advice.unwrap_or_default()),
-                    is_stale: stale.is_some(),
-                    ..passed
-                })
+            Tested::Passed(Evidence { counts, stale: Some(why) }) => {
+                let page = format!(
+                    "STALE     {}: {counts}{followed}\n          This does not show that its bug is fixed: {why}.{}",
+                    self.file.display(),
+                    self.renewal()
+                );
+                Ok(Passed { undecided: Some(page), ..passed })
+            }
+            Tested::Passed(Evidence { counts, stale: None }) => {
+                Ok(Passed { evidence: Some(counts + &followed), ..passed })
             }
         }
     }

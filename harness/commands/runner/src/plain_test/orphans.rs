@@ -19,8 +19,19 @@ use crate::plan_file::is_toml;
 /// It is set in a process that was started only to list its tests.
 const LISTING: &str = "STORMGLASS_LISTING";
 
+const DENY_STALE: &str = "STORMGLASS_DENY_STALE";
+
 /// The shortest fixed text with which a format string counts as the origin of a name.
 const MIN_FIXED_TEXT: usize = 3;
+
+/// Whether the environment makes plans without a test an error.
+pub(super) fn are_errors() -> Result<bool, String> {
+    match &*env::var_os(DENY_STALE).unwrap_or_default().to_string_lossy() {
+        "" | "0" | "false" => Ok(false),
+        "1" | "true" => Ok(true),
+        other => Err(format!("{DENY_STALE} is `{other}`, but must be 1 or 0")),
+    }
+}
 
 /// A warning for each entry of the folder of kept plans that belongs to no test.
 pub(super) fn warnings() -> Vec<String> {

@@ -119,7 +119,8 @@ pub(super) fn with_seeds(ground: &Ground, tested: Tested) -> Tested {
             Tested::Undecided { evidence: Evidence { counts, stale }, can_be_renewed: missing.is_none() }
         }
         (false, Some(fact)) => undecided(counts, format!("in all of these seeds, {fact}")),
-        (false, None) => Tested::Passed(Evidence { counts, stale }),
+        // With these seeds, it no longer relies on its exact plan.
+        (false, None) => Tested::Passed(Evidence { counts, stale: None }),
     }
 }
 

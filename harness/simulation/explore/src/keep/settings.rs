@@ -31,7 +31,9 @@ pub(super) fn follow(plan: &mut Plan, scenario: &Scenario, then: &Table) -> Vec<
             merge(&mut plan.params, &then, &table(&modes_now, mode), "", &mut paths);
         }
     }
-    merge(&mut plan.params, &table(then, "params"), &table(&now, "params"), "", &mut paths);
+    let (params_then, mut params_now) = (table(then, "params"), table(&now, "params"));
+    keep_requests(&plan.params, &params_then, &mut params_now);
+    merge(&mut plan.params, &params_then, &params_now, "", &mut paths);
     paths.retain(|path| !NO_SETTINGS.contains(&&path[..]));
     let mut has_changed = |key: &str| {
         let has_changed = now.get(key).map(checksum).as_ref() != then.get(key);
@@ -53,6 +55,19 @@ pub(super) fn follow(plan: &mut Plan, scenario: &Scenario, then: &Table) -> Vec<
         plan.boot.iter_mut().for_each(|boot| boot.disk.atomic_write = bytes);
     }
     paths
+}
+
+/// A stack keeps the requests and the answers of its own rehearsal, unless other requests are written. A new rehearsal would take any refusal for the usual answer.
+fn keep_requests(own: &Table, then: &Table, now: &mut Table) {
+    let (written_then, written_now) = (table(then, "stack"), table(now, "stack"));
+    let is_same = |key: &str| written_now.get(key).map(checksum).as_ref() == written_then.get(key);
+    let requests = table(&table(own, "set-up"), "stack").remove("requests");
+    let rehearsed = now.get_mut("set-up").and_then(|it| it.get_mut("stack")?.as_table_mut());
+    if let Some((rehearsed, requests)) =
+        rehearsed.zip(requests).filter(|_| is_same("requests") && is_same("entries"))
+    {
+        rehearsed.insert("requests".to_owned(), requests);
+    }
 }
 
 fn settings(scenario: &Scenario) -> Table {

@@ -68,7 +68,6 @@ impl Report {
             not_run: &[],
             left_out: 0,
             partly_checked_plans: 0,
-            stale_plans: &[],
         };
         let mut side_failures = conflicts(app, &folder, &results)?;
         if replayable {
