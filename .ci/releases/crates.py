@@ -96,7 +96,7 @@ def test_results(name: str, crate: Crate) -> Iterator[tuple[str, str]]:
             # Without optimisation, seeds are slow. The plans of a generated crate show its planted bug sooner than a search.
             done = execute(name, [program, "--format=pretty", "--skip=shop/bug"], STORMGLASS_SEEDS="2")
         else:
-            done = execute(name, [program, "--format=pretty"], STORMGLASS_DENY_STALE="1")
+            done = execute(name, [program, "--format=pretty"])
         if done.returncode != 0:
             print(done.stdout, file=sys.stderr)
         yield f"{name}/tests/{target}", f"exit code {done.returncode}"

@@ -9,8 +9,8 @@ from runner import ROOT, Runner, Step, cache, select
 TOUR = r"""
 .ci/tools promtool
 cargo run -- run | tee target/tour.txt
-if (($(wc -l <target/tour.txt) > 80)) || grep -q 'NOT \|warning' target/tour.txt; then
-  echo "error: the tour must fit into 80 lines, and have nothing to warn of" >&2
+if (($(wc -l <target/tour.txt) > 80)) || grep -q 'NOT \|^advice' target/tour.txt; then
+  echo "error: the tour must fit into 80 lines, and have nothing amiss" >&2
   exit 1
 fi
 """

@@ -27,7 +27,7 @@ class Simulation:
         self.parser = parser
         self._batches: list[Batch] = []
         self._notes: list[str] = []
-        self._warned: dict[str, list[str]] = {}
+        self._found: dict[str, list[str]] = {}
 
     def result(self, test: SimulatedTest) -> Result:
         batch = next((batch for batch in self._batches if batch.has(test.nodeid)), None)
@@ -38,8 +38,8 @@ class Simulation:
                 return Result("undecided", str(error))
             self._batches.append(batch)
         result = batch.result(test.nodeid)
-        for warning in result.warnings:
-            self._warned.setdefault(warning, []).append(test.nodeid)
+        for finding in result.findings:
+            self._found.setdefault(finding, []).append(test.nodeid)
         return result
 
     def close(self) -> None:
@@ -47,10 +47,10 @@ class Simulation:
             self._notes += self._batches.pop(0).close()
 
     def summary(self) -> list[str]:
-        """The notes and warnings of all runs, each once."""
+        """The notes and findings of all runs, each once."""
         lines = list(dict.fromkeys(self._notes))
-        for warning, (first, *others) in self._warned.items():
-            lines.append(f"warning: {first}{f' and {len(others)} more' if others else ''}: {warning}")
+        for finding, (first, *others) in self._found.items():
+            lines.append(f"{first}{f' and {len(others)} more' if others else ''}: {finding}")
         return lines
 
     def _with(self, test: SimulatedTest) -> list[str]:

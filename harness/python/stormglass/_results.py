@@ -23,7 +23,8 @@ class Result:
     text: str = ""
     # The first seed that shows the outcome.
     seed: int | None = None
-    warnings: list[str] = field(default_factory=list)
+    # Its findings that leave the outcome alone.
+    findings: list[str] = field(default_factory=list)
 
 
 class Batch:
@@ -50,13 +51,13 @@ class Batch:
         return self._results[test]
 
     def close(self) -> list[str]:
-        """Ends the process, and returns its notes and warnings."""
+        """Ends the process, and returns its notes and advice."""
         if self._waiting:
             self._process.terminate()
         self._process.communicate()
         lines = self._printed().splitlines()
         self._errors.close()
-        return [line for line in lines if line.startswith(("note: ", "warning: "))]
+        return [line for line in lines if line.startswith(("note: ", "advice: "))]
 
     def _printed(self) -> str:
         self._errors.seek(0)
@@ -71,17 +72,19 @@ def read(line: dict[str, Any]) -> Result:
         violations = [failure for failure in wrong if "violated" in failure["verdict"]]
         is_decided = violations and not any(summary(failure).startswith((NOT_RUN, EXITED)) for failure in violations)
         return Result("failed" if is_decided else "undecided", "\n\n".join(map(page, wrong)), wrong[0]["seed"])
-    if line["unknown"] or line["skipped"] or line["outcome"] not in ("ok", "violated") or len(failures) < len(line["kinds"]):
+    is_open = line["unknown"] or line["skipped"] or line["outcome"] not in ("ok", "violated")
+    if is_open or len(failures) < len(line["kinds"]):
         return Result("undecided", why_undecided(line), line["first-unknown"])
-    warnings = [*line.get("warnings", []), *(f"the check `{check}` has judged nothing" for check in line.get("not-checked", []))]
     for failure in failures:
         if summary(failure).startswith(EXPECTED):
             return Result("xfailed", summary(failure).removeprefix(EXPECTED), failure["seed"])
     if known := [name for name, runs in line.get("known-failures", {}).items() if runs]:
         return Result("xfailed", f"known failure: {', '.join(known)}")
-    if line["ok"] and (failures or line["outcome"] == "ok"):
-        skips = [f"{line['violated']} of {line['seeds']} seeds have skipped the test"] if failures else []
-        return Result("passed", warnings=warnings + skips)
+    if line["ok"] and failures:
+        skips = f"{line['violated']} of {line['seeds']} seeds have skipped the test, which can hide a failure; let it return or fail there"
+        return Result("undecided", f"{skips}: {summary(failures[0]).removeprefix(SKIPPED)}", failures[0]["seed"])
+    if line["ok"] and line["outcome"] == "ok":
+        return Result("passed", findings=[f"{it['class']}: {it['text']}" for it in line["findings"]])
     if failures:
         return Result("skipped", summary(failures[0]).removeprefix(SKIPPED))
     return Result("undecided", why_undecided(line))
@@ -105,7 +108,9 @@ def summary(failure: dict[str, Any]) -> str:
 def why_undecided(line: dict[str, Any]) -> str:
     counts = f"{line['ok']} seeds have passed, {line['violated']} have not, {line['unknown']} are undecided"
     reasons = [
-        f"{claim['name']}: {claim['reason'] or claim['status']}" for claim in line["claims"] if claim["status"] == "undecided"
+        it["text"] + (f"\nto accept that, add this to the scenario:\n{it['known-entry']}" if it["known-entry"] else "")
+        for it in line["findings"]
+        if it["class"] == "undecided"
     ]
     kinds = [f"seed {kind['first'][0]}: {kind['check']}: {kind['shape']}" for kind in line["kinds"]]
     return "\n".join([f"the result is `{line['outcome']}`: {counts}, and {line['skipped']} have not run", *reasons, *kinds])

@@ -1,9 +1,10 @@
 """Each verb has its effect, and a step that fails says where and why."""
 
-from project import Project
+from project import STACK, Project
 
 
 def test_each_verb_has_its_effect(project: Project) -> None:
+    project.write("stack.toml", STACK + '[[known]]\ncheck = "idle-fault"\nfinding = "`isolate`"\nlink = "it spares the script"')
     project.write_tests("""
         def is_unreachable():
             try:

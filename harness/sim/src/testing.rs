@@ -13,13 +13,13 @@ mod build;
 
 use std::env;
 
+use stormglass_core::finding::Note;
 use stormglass_explore::{Registry, Report, unreached_points};
 use stormglass_plan::scenario::Scenario;
-use stormglass_report::reach::Reached;
 use stormglass_report::result::Tally;
 use stormglass_runner::invocation::TEST_ARGUMENTS;
 use stormglass_runner::plain_test::PlainTest;
-use stormglass_runner::test_sweep::{Found, TestSweep, effort, variable, warn_about};
+use stormglass_runner::test_sweep::{Found, TestSweep, advise, effort, variable};
 use stormglass_runner::watchdog::start_watchdog;
 
 /// Runs a scenario built in Rust, as the body of an ordinary test. Its plans in `snapshots/tests` run first. The plan and the page of a failure
@@ -31,16 +31,17 @@ use stormglass_runner::watchdog::start_watchdog;
 /// if the scenario has alerts that cannot be checked: mark such a test with `#[ignore]` where `promtool` is missing.
 #[track_caller]
 pub fn check(registry: &Registry, scenario: &Scenario) {
-    if let Err(message) = outcome(registry, scenario.clone(), &|_| None) {
+    if let Err(message) = outcome(registry, scenario.clone(), &|_| None, &|_| Vec::new()) {
         panic!("{message}");
     }
 }
 
-/// Returns the message with which [`check`] fails. It ends with the advice for its failure, if there is any.
+/// Returns the message with which [`check`] fails. It ends with the advice for its failure, if there is any. `notes` says what the test knows about all runs together.
 pub(crate) fn outcome(
     registry: &Registry,
     mut scenario: Scenario,
     advice: &dyn Fn(&Report) -> Option<String>,
+    notes: &dyn Fn(&Tally) -> Vec<Note>,
 ) -> Result<(), String> {
     start_watchdog();
     let problems: Vec<String> = scenario.problems().iter().map(ToString::to_string).collect();
@@ -56,17 +57,17 @@ pub(crate) fn outcome(
     let subject = registry.get(&scenario.system);
     if let Some(case) = subject.and_then(|subject| subject.case(&scenario).ok()) {
         let faults = scenario.faults.iter().map(|fault| &fault.inject);
-        warn_about(&scenario, case.warnings());
-        warn_about(&scenario, &unreached_points(&case, faults, scenario.seed_range()));
+        advise(&scenario, case.warnings());
+        advise(&scenario, &unreached_points(&case, faults, scenario.seed_range()));
     }
-    // The warnings of the case include these.
+    // The advice of the case includes this.
     drop(subject.map(|it| it.migrations.clone()).unwrap_or_default().apply_to_scenario(&mut scenario));
     let test = PlainTest::new(registry, &scenario);
     if variable("STORMGLASS_SEED")?.is_none() {
         test.run_kept().map_err(|page| format!("\n{page}"))?;
     }
     let replay = |scenario: &Scenario, report: &Report| test.replay(scenario, report.seed);
-    let sweep = TestSweep { registry, extend: &|case, _| case, replay: &replay, on_pass: warn_about_reach };
+    let sweep = TestSweep { registry, extend: &|case, _| case, replay: &replay, notes, is_built: true };
     let Some(Found { scenario, report, .. }) = build::judge(sweep, &scenario)? else { return Ok(()) };
     let case = subject.and_then(|subject| subject.case(&scenario).ok()).expect("the scenario has just run");
     let help = advice(&report).map(|advice| format!("\n\nhelp: {advice}")).unwrap_or_default();
@@ -81,13 +82,4 @@ pub(crate) fn executes_command() -> bool {
 /// Whether it replaces the sweep with a command or with one seed.
 pub(crate) fn is_debugging() -> bool {
     executes_command() || env::var_os("STORMGLASS_SEED").is_some()
-}
-
-/// A plain test has no table of its conditions.
-fn warn_about_reach(scenario: &Scenario, tally: &Tally) {
-    let reached = Reached::of(scenario, tally);
-    warn_about(scenario, &reached.warnings());
-    if !reached.never().is_empty() {
-        warn_about(scenario, &[format!("no run reached: {}", reached.never().join("; "))]);
-    }
 }

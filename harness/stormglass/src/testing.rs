@@ -13,18 +13,19 @@
 //! | `STORMGLASS_ARGS` | `replay ping --seed 3 --trace` | a command that [`check`] executes instead of the seeds |
 //! | `STORMGLASS_PROMTOOL` | `promtool` | the program that tests alerting rules, which must then exist |
 //!
-//! If the alerts of a scenario cannot be checked, for example without `promtool`, it has a second test, `NAME::alerts`, which is listed as
-//! ignored. Its other checks run. A file that looks like a scenario but is left out is an ignored test too.
+//! If the alerts of a scenario cannot be checked, it has a second test, `NAME::alerts`. That fails if `promtool` is missing, and is ignored if the seeds or the engine
+//! leave the alerts out. A file that looks like a scenario but cannot run is a failing test too.
 
 use std::io::Write;
 use std::process::ExitCode;
 use std::sync::Arc;
 
 use libtest_mimic::{Arguments, Failed, FormatSetting, Trial};
-use stormglass_cli::plain_test::{execute_in_test, judge_first, unchecked_alerts, warn_about_unused_plans};
+use stormglass_cli::plain_test::{execute_in_test, judge_first, reject_unused_plans, unchecked_alerts};
 use stormglass_cli::{App, Library};
 use stormglass_explore::Registry;
 use stormglass_plan::scenario::Scenario;
+use stormglass_runner::alerts::INSTALL;
 use stormglass_runner::alerts::needs_promtool;
 use stormglass_runner::exit::INVALID_INPUT;
 use stormglass_runner::invocation::{TEST_ARGUMENTS, of_test, of_tested_package};
@@ -51,14 +52,14 @@ pub use stormglass_sim::testing::check;
 /// ```
 #[must_use]
 pub fn main(registry: fn() -> Registry, library: fn() -> Library) -> ExitCode {
-    first_seeds(registry, library, |_| u64::MAX)
+    run(registry, library, |_| u64::MAX, true)
 }
 
 /// How many of its seeds are enough for a scenario that must pass.
 type Seeds = fn(&Scenario) -> u64;
 
 /// As [`main`], but a scenario that must pass ends after this number of `seeds`, or later as soon as it is fully checked. With zero seeds, its test
-/// is ignored.
+/// is ignored, and so is that of alerts without `promtool`.
 #[doc(hidden)]
 #[must_use]
 pub fn first_seeds(
@@ -66,24 +67,36 @@ pub fn first_seeds(
     library: fn() -> Library,
     seeds: fn(&Scenario) -> u64,
 ) -> ExitCode {
+    run(registry, library, seeds, false)
+}
+
+fn run(
+    registry: fn() -> Registry,
+    library: fn() -> Library,
+    seeds: Seeds,
+    demands_promtool: bool,
+) -> ExitCode {
     stormglass_cli::start_watchdog();
     let arguments = Arguments::from_args();
-    if !arguments.list {
-        if let Some(code) = execute_command(App::new(registry(), library())) {
-            return code;
-        }
-        warn_about_unused_plans(&App::new(registry(), library()));
+    if !arguments.list
+        && let Some(code) = execute_command(App::new(registry(), library()))
+    {
+        return code;
     }
     let failures = Arc::new(Failures::default());
     let trials = match library().names() {
         Ok(names) => {
-            let scenarios =
-                names.into_iter().flat_map(|name| trials(name, registry, library, seeds, &failures));
+            let scenarios = names
+                .into_iter()
+                .flat_map(|name| trials(name, (registry, library), (seeds, demands_promtool), &failures));
             let left_out = library()
                 .left_out()
                 .into_iter()
-                .map(|file| ignored(file.name().to_owned(), file.to_string()));
-            kept(registry, library).into_iter().chain(scenarios).chain(left_out).collect()
+                .map(|file| failing(file.name().to_owned(), file.to_string()));
+            let unused = reject_unused_plans(&App::new(registry(), library()))
+                .err()
+                .map(|why| failing("kept".to_owned(), why));
+            kept(registry, library).into_iter().chain(scenarios).chain(left_out).chain(unused).collect()
         }
         // Report the error as a failing test, because a test runner may only list the tests now.
         Err(error) => vec![Trial::test("scenarios", move || Err(Failed::from(error.to_string())))],
@@ -130,9 +143,8 @@ fn kept(registry: fn() -> Registry, library: fn() -> Library) -> Vec<Trial> {
 /// The tests of a scenario. What cannot run is ignored from the start, because nextest reads that only from the list of tests.
 fn trials(
     name: String,
-    registry: fn() -> Registry,
-    library: fn() -> Library,
-    seeds: Seeds,
+    (registry, library): (fn() -> Registry, fn() -> Library),
+    (seeds, demands_promtool): (Seeds, bool),
     failures: &Arc<Failures>,
 ) -> Vec<Trial> {
     // The test of an invalid scenario reports the error.
@@ -140,6 +152,10 @@ fn trials(
     if scenario.as_ref().map(seeds) == Some(0) {
         return vec![trial(name, registry, library, |_| u64::MAX, failures.clone()).with_ignored_flag(true)];
     }
+    let ignored = |name, why: String| {
+        let is_error = demands_promtool && why.ends_with(INSTALL);
+        failing(name, why).with_ignored_flag(!is_error)
+    };
     match scenario.and_then(|scenario| Some((unchecked_alerts(&scenario, &registry())?, scenario))) {
         Some((why, scenario)) if needs_promtool(&scenario) => vec![ignored(name, why)],
         Some((why, _)) => {
@@ -152,9 +168,9 @@ fn trials(
     }
 }
 
-/// A test that cannot run. It fails with the reason if it is started anyway.
-fn ignored(name: String, reason: String) -> Trial {
-    Trial::test(name, move || Err(reason.into())).with_ignored_flag(true)
+/// A test that cannot run, and fails with the reason.
+fn failing(name: String, reason: String) -> Trial {
+    Trial::test(name, move || Err(reason.into()))
 }
 
 fn trial(
@@ -173,7 +189,8 @@ fn trial(
             registry: &app.registry,
             extend: &|case, _| case,
             replay: &found::replay,
-            on_pass: |_, _| {},
+            notes: &|_| Vec::new(),
+            is_built: false,
         };
         match judge_first(sweep, &loaded.scenario, loaded.alerts()?.as_ref(), seeds(&loaded.scenario))? {
             None => Ok(()),

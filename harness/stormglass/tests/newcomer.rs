@@ -56,8 +56,8 @@ fn main() -> ExitCode {
                 ),
                 Trial::test("each_kind_of_failure_is_minimized_once_after_the_last_test", one_of_each_kind),
                 Trial::test("panics_of_the_tested_code_are_only_in_the_result", panics),
-                Trial::test("without_promtool_alerts_are_listed_as_ignored", ignored_alerts),
-                Trial::test("a_renamed_folder_of_kept_plans_gets_a_warning", renamed_folder),
+                Trial::test("without_promtool_alerts_fail", unchecked_alerts),
+                Trial::test("a_renamed_folder_of_kept_plans_fails", renamed_folder),
             ];
             libtest_mimic::run(&Arguments::from_args(), trials).exit_code()
         }
@@ -170,28 +170,31 @@ fn renamed_folder() -> Result<(), Failed> {
     assert!(run_as("command", &folder, &["keep", "shop/mine", "--seed", "0"]).status.success());
     let (calm, _) = SCENARIO.split_once("[[fault]]").ok_or("no fault")?;
     std::fs::write(folder.join("shop/mine.toml"), calm.replace("seeds = 20", "seeds = 1"))?;
-    let assert_warns = |expected: bool| {
+    let assert_refused = |expected: bool| {
         for (mode, arguments) in [("tests", &[][..]), ("command", &["run"])] {
             let output = run_as(mode, &folder, arguments);
-            let warns = String::from_utf8_lossy(&output.stderr).contains("` NOT RUN: kept plans belong in");
-            assert_eq!((output.status.success(), warns), (expected, expected), "{mode}: {output:?}");
+            let text = String::from_utf8_lossy(&[output.stdout, output.stderr].concat()).into_owned();
+            assert!(
+                !output.status.success() && text.contains("` NOT RUN: kept plans belong in") == expected,
+                "{mode}: {text}"
+            );
         }
     };
-    assert_warns(false);
+    assert_refused(false);
     std::fs::rename(path("snapshots/regressions"), path("snapshots/kept"))?;
-    assert_warns(true);
+    assert_refused(true);
     std::fs::rename(path("snapshots/kept"), path("snapshots/regressions"))?;
     std::fs::rename(path("snapshots"), path("plans"))?;
-    assert_warns(true);
+    assert_refused(true);
     Ok(())
 }
 
 /// nextest asks for this list. A test that is started although it is ignored fails.
-fn ignored_alerts() -> Result<(), Failed> {
+fn unchecked_alerts() -> Result<(), Failed> {
     let alerts = "[alerts]\nrules = 'rules.yml'\nresolve-within = '2s'\nfires = []";
     let folder = scenarios(&[("mine", format!("{SCENARIO}{alerts}"))])?;
-    let list = run_as("tests", folder.path(), &["--list", "--format", "terse", "--ignored"]);
-    assert_eq!(String::from_utf8(list.stdout)?, "shop/mine::alerts: test\n");
-    assert!(!run_as("tests", folder.path(), &["--ignored"]).status.success());
+    let output = run_as("tests", folder.path(), &[]);
+    let text = String::from_utf8(output.stdout)?;
+    assert!(!output.status.success() && text.contains("shop/mine::alerts ... FAILED"), "{text}");
     Ok(())
 }

@@ -101,11 +101,9 @@ fn other_rules_can_replace_those_of_the_scenario() {
 #[test]
 fn without_promtool_alerts_never_pass_silently() {
     let planted = folder(&format!("expect.violated-by = ['alerts']{SCENARIO}"), LATE);
-    check(&planted, "PATH= run drill.toml", (3, "NOT CHECKED"));
+    check(&planted, "PATH= run drill.toml", (2, "promtool is not installed"));
     let folder = folder(SCENARIO, CORRECT);
-    for line in ["run drill.toml", "run drill.toml --format junit", "replay drill.toml --seed 0"] {
-        check(&folder, &format!("PATH= {line}"), (0, "NOT CHECKED"));
-    }
+
     check(&folder, "PATH= alerts drill.toml", (3, "NOT CHECKED"));
     check(&folder, "STORMGLASS_PROMTOOL=missing run drill.toml", (2, "`missing` cannot be run"));
     check(&folder, "STORMGLASS_PROMTOOL=false run drill.toml", (2, "promtool cannot test the rules"));
@@ -169,14 +167,14 @@ fn every_drill_that_loses_a_region_tests_the_alerts() {
 
 #[test]
 #[ignore = "needs promtool: just alerts-test"]
-fn the_tour_shows_the_loss_of_a_region_with_and_without_promtool() {
+fn the_tour_shows_the_loss_of_a_region() {
     let folder = tempfile::tempdir().unwrap();
     fs::create_dir(folder.path().join("deployment")).unwrap();
     for file in ["deployment/region-loss.toml", "deployment/alerts.yml"] {
         fs::copy(library().folder().join(file), folder.path().join(file)).unwrap();
     }
-    check(&folder, "--folder . run --seeds 1", (0, "alert RegionDown{region=\"east\"} fires"));
-    let tour = check(&folder, "PATH= --folder . run --seeds 1", (0, "NOT CHECKED"));
+    check(&folder, "PATH= --folder . run --seeds 1", (2, "promtool is not installed"));
+    let tour = check(&folder, "--folder . run --seeds 1", (0, "alert RegionDown{region=\"east\"} fires"));
     let mut lines = tour.lines();
     for step in [
         "region-outage east",

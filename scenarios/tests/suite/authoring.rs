@@ -15,7 +15,7 @@ fn in_folder(folder: &Path, arguments: &[&str]) -> Result<(String, ExitStatus), 
 /// The scenario that `new` writes runs unchanged for every system, and all runs have the expected result.
 #[test]
 fn a_new_scenario_of_every_system_runs_as_it_is() {
-    run_new_scenarios("4..5");
+    run_new_scenarios(ONE_SEED);
 }
 
 #[test]
@@ -23,6 +23,8 @@ fn a_new_scenario_of_every_system_runs_as_it_is() {
 fn long_a_new_scenario_of_every_system_runs_as_it_is() {
     run_new_scenarios("4");
 }
+
+const ONE_SEED: &str = "4..5";
 
 fn run_new_scenarios(seeds: &str) {
     let folder = tempfile::tempdir().unwrap();
@@ -39,7 +41,14 @@ fn run_new_scenarios(seeds: &str) {
             "{page}"
         );
         let (page, status) = in_folder(folder.path(), &["run", &name, "--seeds", seeds]).unwrap();
-        assert_eq!(status, ExitStatus::Ok, "{page}");
+        // One seed need not have a failover, or an effect of each kind of fault.
+        assert!(
+            status == ExitStatus::Ok
+                || seeds == ONE_SEED
+                    && status == ExitStatus::Undecided
+                    && page.contains(r#"check = "untested""#),
+            "{page}"
+        );
     }
     assert!(folder.path().join("scenario.schema.json").is_file());
 }

@@ -99,7 +99,7 @@ fn no_fault_begins_after_its_block() {
 #[test]
 fn a_block_without_tries_is_no_pass() {
     assert!(run("pass", "", 3).contains("no fault was tried in the blocks"));
-    assert!(run("pay('last')", "--set=nemesis.tries=0", 0).contains("NOT fully checked"));
+    assert!(run("pay('last')", "--set=nemesis.tries=0", 3).contains("`nemesis.tries` is 0"));
 }
 
 #[test]
@@ -109,7 +109,7 @@ fn the_saved_plan_of_a_try_gets_forms_once_its_scenario_is_named() {
     fs::write(folder.path().join("pay.toml"), scenario).unwrap();
     let report = crate::installed::run(&folder, "run pay.toml", 1);
     let plan = report.split_whitespace().find(|it| it.starts_with("target/stormglass/")).unwrap();
-    let alone = crate::installed::run(&folder, &format!("keep {plan} --name alone"), 0);
+    let alone = crate::installed::run(&folder, &format!("keep {plan} --name alone"), 3);
     assert!(alone.contains("keep it again with `--from SCENARIO`") && !alone.contains("too rare"), "{alone}");
     let named = crate::installed::run(&folder, &format!("keep {plan} --from pay.toml"), 0);
     assert!(named.contains("runs with other timing and draws") && !named.contains("stale"), "{named}");

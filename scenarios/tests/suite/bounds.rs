@@ -101,7 +101,10 @@ fn a_list_of_checks_does_not_turn_the_bounds_off() {
 
 #[test]
 fn a_storm_counts_the_runs_beyond_a_bound() {
-    assert_has(&output("run cross-region/storm --seeds 12", Ok), &["a bound exceeded under an excuse in"]);
+    assert_has(
+        &output("run cross-region/storm --seeds 12", Undecided),
+        &["the bound on `RTO` is EXCEEDED by"],
+    );
 }
 
 #[test]
@@ -142,7 +145,7 @@ fn one_run_says_that_its_crash_never_came() {
     };
     for line in ["replay FILE --seed 0", "replay FILE --seed 0 --format html"] {
         let text = written(line, &drill("crash-at-point = { target = 'all', point = 'none' }"), Ok);
-        assert_has(&text, &["NOT FULLY CHECKED", "the crash of fault[0] never had an effect"]);
+        assert_has(&text, &["the crash of fault[0] never had an effect"]);
         assert!(!written(line, &drill("crash.target = 'one'"), Ok).contains("never had an effect"));
     }
 }
@@ -240,15 +243,15 @@ fn a_region_that_may_serve_alone_but_did_not_keeps_its_rpo() {
 }
 
 #[test]
-fn a_storm_in_which_no_role_changes_warns() {
-    let storm = |fault| {
+fn a_storm_in_which_no_role_changes_is_undecided() {
+    let storm = |fault, status| {
         let storm = format!(
             "name = 'storm'\nabout = 'A storm.'\nsystem = 'raft'\nseeds = 5\nworkload.kv.rate = 5\n\
              network = {{}}\nnemesis.faults = ['{fault}']"
         );
-        written("run FILE", &storm, Ok).contains("no failover was tested")
+        written("run FILE", &storm, status).contains("no failover was tested")
     };
-    assert_eq!([storm("duplicate"), storm("crash")], [true, false]);
+    assert_eq!([storm("duplicate", Undecided), storm("crash", Ok)], [true, false]);
 }
 
 const WIPE: &str = "[[fault]]\nat = '16s'\nlasts = '1s'\ninject.wipe.target.region = 'europe'";

@@ -108,10 +108,10 @@ fn an_outage_of_some_clients_is_no_downtime_of_the_whole_system() {
 }
 
 #[test]
-fn random_outages_that_never_happen_give_a_warning() {
+fn random_outages_that_never_happen_are_undecided() {
     for line in ["run random --set outages.mtbf=180d", "compare random --vary outages.mtbf=20s,180d"] {
-        let (text, _) = call(&format!("{line} --set phases.chaos=1m --seeds 2")).unwrap();
-        assert_eq!(text.matches("[outages] drew no outage").count(), 1, "{text}");
+        let (text, status) = call(&format!("{line} --set phases.chaos=1m --seeds 2")).unwrap();
+        assert!(status == ExitStatus::Undecided && text.contains("[outages] drew no outage"), "{text}");
     }
 }
 

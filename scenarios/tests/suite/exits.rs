@@ -25,7 +25,7 @@ fn changed(name: &str, changes: &[(&str, &str)], code: i32) -> String {
         text = text.replace(old, new);
     }
     fs::write(folder.path().join("changed.toml"), text).unwrap();
-    run(&folder, "run changed.toml --no-shrink", code)
+    run(&folder, "run changed.toml --no-shrink --details", code)
 }
 
 #[test]
@@ -78,8 +78,8 @@ fn a_server_may_stop_because_it_sees_that_its_disk_is_full() {
 #[test]
 fn a_sweep_shows_few_exits_of_one_kind() {
     let random = ("\"recycling the pool with overflow 10\"", "bytes(97 + it % 26 for it in os.urandom(9))");
-    let report = changed("harmless-line", &[random, ("seeds = 1", "seeds = 5")], 0);
-    assert!(report.contains("2 more of this kind"), "{report}");
+    let report = changed("harmless-line", &[random, ("seeds = 1", "seeds = 10")], 0);
+    assert!(report.contains("more of the kind `excused-exit`"), "{report}");
 }
 
 #[test]
@@ -104,21 +104,24 @@ fn a_full_disk_hides_no_line() {
 
 #[test]
 fn the_reset_of_an_idle_connection_is_an_effect() {
-    assert!(!changed("idle-reset", &[], 0).contains("never had an effect"));
+    assert!(
+        !changed("idle-reset", &[("system =", "checks = ['-keeps-working']\nsystem =")], 0)
+            .contains("never had an effect")
+    );
 }
 
 #[test]
 fn a_thread_that_an_exception_has_ended_is_reported() {
     let thread = ("[][3]", "import threading; threading.Thread(target=lambda: [][3]).start()");
-    assert!(changed("index-error-with-restart", &[thread], 0).contains("its message: IndexError"));
+    assert!(changed("index-error-with-restart", &[thread], 1).contains("an uncaught error ends a thread"));
     let handled = ("[][3]", "try: [][3]\n    except IndexError: import traceback; traceback.print_exc()");
     assert!(!changed("index-error-with-restart", &[handled], 0).contains("IndexError"));
 }
 
 #[test]
 fn a_node_that_only_listens_after_its_restart_is_reported() {
-    let warning = "nothing shows that `app` works after a restart";
-    assert!(changed("deaf-after-restart", &[], 0).contains(warning));
-    assert!(changed("deaf-after-restart", &[("everything", "nothing")], 0).contains(warning));
-    assert!(!changed("deaf-after-restart", &[("time.sleep(999)", "pass")], 0).contains(warning));
+    let note = "nothing shows that `app` works after a restart";
+    assert!(changed("deaf-after-restart", &[], 0).contains(note));
+    assert!(changed("deaf-after-restart", &[("everything", "nothing")], 0).contains(note));
+    assert!(!changed("deaf-after-restart", &[("time.sleep(999)", "pass")], 0).contains(note));
 }

@@ -68,7 +68,7 @@ fn a_hunt_notices_the_change_of_a_file_that_its_first_seed_does_not_read() {
     let first = (0..40).find(|&seed| !crashes(seed) && crashes(seed + 1)).unwrap();
     write("late.toml", &scenario.replace("FIRST", &first.to_string()));
     write("recover.sh", "true");
-    let begins_again = || run(&folder, "hunt late.toml --for 1ms -j1 --output h", 0).contains("begins again");
+    let begins_again = || run(&folder, "hunt late.toml --for 1ms -j1 --output h", 3).contains("begins again");
     assert!(!begins_again() && !begins_again());
     write("recover.sh", "echo");
     assert!(begins_again());
@@ -102,7 +102,7 @@ fn the_last_lines_of_a_hunt_say_that_a_fault_never_happened() {
     let fault = "fault=[{at='1s',after.event={kind='restart',nth=100000},inject.crash.target='one'}]";
     let (text, status) = hunt(&tempdir().unwrap(), &format!("raft/storm --set {fault}")).unwrap();
     assert!(
-        status == ExitStatus::Ok && text.contains("nothing failed, but it was NOT fully checked"),
+        status == ExitStatus::Undecided && text.contains("nothing failed, but the result is UNDECIDED"),
         "{text}"
     );
 }

@@ -17,7 +17,9 @@ mod secrets;
 mod several_files;
 mod stacks;
 mod verdicts;
-mod warnings;
+mod advice;
+mod evidence;
+mod sabotage;
 
 use std::fs;
 use std::process::Command;
@@ -29,6 +31,12 @@ use tempfile::{TempDir, tempdir};
 use building::{Layer, layout};
 
 /// Runs the command with a cache in the folder, asserts the exit code, and returns the output.
+/// The option for a stack that only has to start.
+const UNJUDGED: &str = "--set=known=[{check='nothing-judged',finding='data',link='intended'}]";
+/// The same as a line of a scenario.
+const UNJUDGED_LINE: &str =
+    "known = [{ check = 'nothing-judged', finding = 'data', link = 'the test reads the logs' }]";
+
 #[track_caller]
 fn run(folder: &TempDir, line: &str, code: i32) -> String {
     let (text, found) = output(folder, line);
@@ -226,7 +234,7 @@ services:
 volumes: { work: }
 secrets: { key: { environment: WORD } }";
     write(&folder, "compose.yaml", text);
-    let report = run(&folder, "run compose.yaml --seeds 2", 0);
+    let report = run(&folder, "run compose.yaml --seeds 2", 3);
     assert!(
         report.contains("replicas cannot all publish the port 80")
             && report.contains("only exits and ports were judged"),

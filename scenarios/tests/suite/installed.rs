@@ -41,7 +41,7 @@ fn a_failure_of_a_shipped_scenario_can_be_kept() {
 }
 
 #[test]
-fn a_kept_plan_in_which_nothing_succeeds_is_not_fully_checked() {
+fn a_kept_plan_in_which_nothing_succeeds_is_undecided() {
     let folder = tempdir().unwrap();
     let plan = r#"format = 4
         scenario = "raft/mine"
@@ -62,9 +62,8 @@ fn a_kept_plan_in_which_nothing_succeeds_is_not_fully_checked() {
         fs::write(folder.path().join("snapshots/regressions/a.toml"), plan.replace("END", end)).unwrap();
         let report = run(&folder, "run --all --seeds 1", 3);
         assert!(report.contains("STALE") && !report.contains("everything as expected"), "{report}");
-        assert_eq!(report.contains("linearizable was NOT CHECKED"), !is_checked, "{report}");
         let page = run(&folder, "replay snapshots/regressions/a.toml", 0);
-        assert_eq!(page.contains("linearizable was NOT CHECKED"), !is_checked, "{page}");
+        assert_eq!(page.contains("linearizable was not tested"), !is_checked, "{page}");
     }
     let crash = "faults = [{ id = 1, at = '0s', until = '1s', inject.crash-at-point = { target = 'all', point = 'renamed' } }]";
     fs::write(folder.path().join("a.toml"), plan.replace("END", "2s").replace("faults = []", crash)).unwrap();
@@ -81,10 +80,11 @@ fn the_scenarios_of_the_user_come_first() {
         let report = run(&folder, line, 0);
         assert!(report.contains("raft/mine") && !report.contains("raft/storm"), "{report}");
     }
-    for line in ["list scenarios", "list scenarios raft", "run raft/mine raft/storm --seeds 1"] {
+    for line in ["list scenarios", "list scenarios raft"] {
         let list = run(&folder, line, 0);
         assert!(list.contains("raft/mine") && list.contains("raft/storm"), "{list}");
     }
+    assert!(run(&folder, "run raft/mine raft/storm --seeds 1", 2).contains("copy raft/storm"));
     run(&folder, "bugs raft/even-quorum --searches 1", 0);
 }
 

@@ -103,6 +103,7 @@ fn the_documented_names_are_those_in_the_code() {
     ];
     let structs = [
         ("commands/report/src/sweeps/lines.rs", "Line Beyond"),
+        ("commands/report/src/findings.rs", "Finding"),
         ("commands/report/src/summary.rs", "Summary FailureKind Found"),
         ("commands/report/src/traces/lines.rs", "Line"),
         ("commands/report/src/claims/claim.rs", "Cases"),

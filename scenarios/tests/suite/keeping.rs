@@ -106,7 +106,7 @@ fn it_is_stale_without_its_situation_until_it_is_renewed() {
         &["STALE", "does not show that its bug is fixed", &format!("keep --renew {KEPT}")],
     );
     shows(&folder, "run --kept --format junit", 3, &["kept/mine", "<error", "keep --renew"]);
-    shows(&folder, "run --kept --format github", 3, &["::warning file=snapshots/regressions/mine.toml"]);
+    shows(&folder, "run --kept --format github", 3, &["::error file=snapshots/regressions/mine.toml"]);
 
     std::fs::write(folder.path().join("compose.yaml"), "services: {}").unwrap();
     shows(&folder, "run compose.yaml --kept", 2, &["`compose.yaml` is not the file of a kept failure"]);

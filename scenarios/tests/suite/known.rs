@@ -18,14 +18,14 @@ fn with_known(entry: &str) -> TempDir {
 }
 
 #[test]
-fn a_known_failure_is_counted_apart_and_never_called_ok() {
+fn a_known_failure_is_counted_apart() {
     let folder = with_known(STALE);
     let report = run(&folder, "run mine.toml --seeds 134..136", 0);
     assert!(
         report.contains("known failure 1 (linearizable, https://example.com/1) occurred in 1 of 2 runs"),
         "{report}"
     );
-    assert!(report.contains("OCCURRED") && !report.contains("everything as expected"), "{report}");
+    assert!(report.contains("ok; accepted: known failure 1"), "{report}");
     for (format, part) in [("json", r#"/1)":1}"#), ("junit", "<skipped"), ("github", "occurred in 1 of 2")] {
         let text = run(&folder, &format!("run mine.toml --seeds 134..136 --format {format}"), 0);
         assert!(text.contains(part), "{text}");

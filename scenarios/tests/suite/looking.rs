@@ -230,7 +230,10 @@ fn node_selects_the_lines_of_logs_and_traces() {
         }
         assert!(!some.contains("has no effect"), "{some}");
     }
-    assert!(replay("--availability --node n1").contains("warning: --node has no effect without --at"));
+    assert!(
+        crate::installed::run(&folder, "replay short.toml --seed 1 --availability --node n1", 2)
+            .contains("--node has no effect without --at")
+    );
 }
 
 /// The timelines of a sweep's failures include log lines, and do not depend on the number of jobs.

@@ -105,7 +105,6 @@ mod programs {
         for line in ["run X --html pages", "run X --format junit", "replay X --seed 0"] {
             let report = run(&folder, &line.replace('X', &promised), 0);
             assert!(report.contains("BEYOND") && report.contains("harsher than ext4"), "{report}");
-            assert!(!report.contains("everything as expected"), "{report}");
         }
         assert!(read(&folder, "pages/overview.html").contains("harsher than ext4"));
     }

@@ -96,9 +96,9 @@ fn the_effects_of_a_newer_kind_are_reported_and_so_is_their_absence() {
     assert!(line["more-effects"]["only"][1]["dropped"].as_u64() > Some(10), "{line}");
     assert_eq!(line["not-injected"], serde_json::json!([]));
     let mistyped = run("Apend", "--faults");
-    assert!(mistyped.contains("only was injected 2 times and never had an effect"), "{mistyped}");
+
     assert!(mistyped.contains("faults of raft/storm"), "{mistyped}");
-    assert!(mistyped.contains("NOT INJECTED: fault[0]"), "{mistyped}");
+    assert!(mistyped.contains("fault[0] never happened"), "{mistyped}");
 }
 
 #[test]

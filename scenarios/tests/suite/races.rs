@@ -68,7 +68,7 @@ fn without_unwind_tables_symbols_give_the_places_or_the_sweep_warns() {
 }
 
 #[test]
-fn a_minimized_plan_warns_of_a_place_that_has_moved_and_of_a_check_that_it_leaves_out() {
+fn a_minimized_plan_names_a_place_that_has_moved_and_a_check_that_it_leaves_out() {
     let folder = built("store.c");
     let fault = "--set fault=[{at='1s',inject.preempt={target='all',place=1}}] --set nemesis={faults=['clock-drift']}";
     let exits = "--set program.other={nodes=1,command=['timeout','1.5','/project/store']} --set client.to='store' --set checks=['linearizable']";
@@ -76,7 +76,7 @@ fn a_minimized_plan_warns_of_a_place_that_has_moved_and_of_a_check_that_it_leave
     fs::write(folder.path().join("plan.toml"), format!("expect = 'ok'\n{}", read(&folder, "plan.toml")))
         .unwrap();
     let text = run(&folder, "replay plan.toml", 0);
-    for words in ["every check that is turned on", "the race was NOT CHECKED", "leave out keeps-running"] {
+    for words in ["every check that is turned on", "the race was not tested", "leave out keeps-running"] {
         assert!(text.contains(words), "{text}");
     }
 }
@@ -142,7 +142,7 @@ phases = { warm-up = '999ms', chaos = '1s', idle = '0s', settle = '0s', finish =
 fn a_sweep_counts_the_functions_and_edges_that_it_reaches() {
     let folder = built("edges.c");
     fs::write(folder.path().join("edges.toml"), EDGES).unwrap();
-    let code = report(&folder, "run edges.toml --seeds 2", 0)["code"].clone();
+    let code = report(&folder, "run edges.toml --seeds 2", 3)["code"].clone();
     let of = |name: &str| {
         let row = code.as_array().unwrap().iter().find(|row| row["of"] == name).expect(name);
         ["reached", "total", "by-one-run"].map(|field| row[field].as_u64().unwrap())
@@ -151,7 +151,7 @@ fn a_sweep_counts_the_functions_and_edges_that_it_reaches() {
     // Another node calls one more function.
     let [reached, total, _] = of("functions of store");
     let both = "--set program.b={nodes=1,command=['./store','x'],assertions=true}";
-    let with_both = report(&folder, &format!("run edges.toml --seeds 1 {both}"), 0);
+    let with_both = report(&folder, &format!("run edges.toml --seeds 1 {both}"), 3);
     let row =
         with_both["code"].as_array().unwrap().iter().find(|row| row["of"] == "functions of store").cloned();
     assert_eq!(row.map(|row| json!([row["reached"], row["total"]])), Some(json!([reached + 1, total])));

@@ -15,7 +15,7 @@ fn all_conditions_must_be_reached_in_one_of_the_scenarios_if_a_sweep_asks_for_th
         ExitStatus::Undecided,
     );
     assert!(text.contains(snapshot) && !text.contains("everything as expected"), "{text}");
-    for (format, mark) in [("junit", "<error"), ("github", "::warning"), ("json", "reached/")] {
+    for (format, mark) in [("junit", "<error"), ("github", "::error"), ("json", "reached/")] {
         let line = format!(
             "run raft/storm --seeds 1 --set params.snapshot-after=0 --all-conditions --format {format}"
         );

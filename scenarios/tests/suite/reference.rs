@@ -195,3 +195,22 @@ fn table<const N: usize>(head: [&str; N], rows: impl IntoIterator<Item = [String
         body => format!("\n| {} |\n{}|\n{body}", head.join(" | "), "|---".repeat(N)),
     }
 }
+
+#[test]
+fn the_manual_has_each_kind_of_finding_with_its_class() {
+    use stormglass_core::finding::{Class, Sign};
+    let page = include_str!("../../../docs/reference/findings.md");
+    let (doubts, others) = page.split_once("## Figures and advice").unwrap();
+    for sign in Sign::ALL {
+        let is_row = |line: &&str| {
+            line.split('|').nth(1).is_some_and(|names| names.contains(&format!("`{}`", sign.name())))
+        };
+        let is_listed = match sign.class() {
+            Class::Undecided => doubts.lines().any(|it| is_row(&it)),
+            class => {
+                others.lines().find(is_row).is_some_and(|row| row.contains(&format!("| {} |", class.word())))
+            }
+        };
+        assert!(is_listed, "{}", sign.name());
+    }
+}

@@ -68,10 +68,3 @@ fn a_kept_plan_in_a_subfolder_is_reported_with_its_seed_and_bug() {
     let report = run(&folder, "run --format json", 1);
     assert!(report.contains("\"seed\":0") && report.contains("\"bug\":\"token-volatile\""), "{report}");
 }
-
-#[test]
-fn the_report_of_a_fleet_says_that_alerts_were_not_checked() {
-    let folder = tempdir().unwrap();
-    run(&folder, "fleet run deployment/region-loss --seeds 1 --out night", 0);
-    assert!(run(&folder, "fleet report night --format junit", 0).contains("alerts are NOT CHECKED"));
-}

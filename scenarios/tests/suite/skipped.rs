@@ -73,11 +73,8 @@ fn a_file_that_only_looks_like_a_scenario_is_named() {
         ("plan.toml", &plan),
     ] {
         let (folder, warning) = (folder_with(file, text), format!("{file}` is left out"));
-        let report = run(folder.path(), "run --all", 0);
-        assert!(report.contains(&warning) && report.contains("; 1 file LEFT OUT"), "{report}");
-        assert!(!report.contains("everything as expected"), "{report}");
-        for line in ["list scenarios", "fleet run * --out night"] {
-            assert!(run(folder.path(), line, 0).contains(&warning), "{file}: {line}");
+        for (line, code) in [("run --all", 2), ("list scenarios", 0), ("fleet run * --out night", 2)] {
+            assert!(run(folder.path(), line, code).contains(&warning), "{file}: {line}");
         }
         assert!(run(folder.path(), "run raft/passes", 0).contains("everything as expected"));
     }

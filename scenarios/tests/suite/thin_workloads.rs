@@ -41,6 +41,7 @@ fn reads_do_not_hide_that_writes_were_away_for_longer_than_the_rto() {
         workload.kv = { rate = 20, keys = 1 }
         availability.rto = "2s"
         program.mine = { nodes = 1, command = ["sleep", "1000"] }
+        known = [{ check = "never-listens", finding = "mine", link = "the client answers by itself" }]
         [client]
         command = ["bash", "-c", """
             while read -r line; do

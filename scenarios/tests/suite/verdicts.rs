@@ -153,8 +153,8 @@ fn a_written_fault_that_never_happens_is_reported() {
 #[test]
 fn a_check_that_excused_everything_is_named_unless_it_is_turned_off() {
     assert_has(&output("run checkpoint/bit-rot", ExitStatus::Ok), &["everything as expected"]);
-    let all = output(r#"run checkpoint/bit-rot --set checks=["-vacuity"]"#, ExitStatus::Ok);
-    assert_has(&all, &["ok; NOT CHECKED: recovers", "NOT fully checked"]);
+    let all = output(r#"run checkpoint/bit-rot --set checks=["-vacuity"]"#, ExitStatus::Undecided);
+    assert_has(&all, &["`recovers` has excused all of its cases"]);
     for (checks, words) in
         [(r#"["-recover"]"#, "did you mean `recovers`"), (r#"["-recovers","vacuity"]"#, "name either")]
     {

@@ -106,8 +106,8 @@ for op in map(json.loads, sys.stdin):
             fs::write(folder.path().join("new.toml"), read(&folder, "plan.toml").replace(old, new)).unwrap();
             run(&folder, "replay new.toml", code)
         };
-        assert!(!replay("\"999\"", "\"3\"", 0).contains("NOT CHECKED"));
-        assert!(replay("\"0\"", "\"20\"", 0).contains("the last operation was NOT CHECKED"));
+        assert!(!replay("\"999\"", "\"3\"", 0).contains("not tested"));
+        assert!(replay("\"0\"", "\"20\"", 0).contains("the last operation was not tested"));
     }
 
     #[test]

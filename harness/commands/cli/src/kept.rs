@@ -18,7 +18,7 @@ use crate::containers;
 use crate::exit::UsageError;
 use crate::invocation::quoted;
 use crate::library::Library;
-use crate::output::{notice, print};
+use crate::output::print;
 use crate::side_failure::{Cause, SideFailure};
 
 /// Runs the kept plan in this file. A plan with a planted bug must violate the expected check, and pass without the bug. A plan
@@ -27,14 +27,14 @@ use crate::side_failure::{Cause, SideFailure};
 /// # Errors
 /// The page of the run that has another result, or the mistake in the file.
 pub fn judge(app: &App, file: &Path) -> Result<(), String> {
-    run(app, file)?.in_test(file).map(drop)
+    run(app, file)?.in_test(file)
 }
 
 fn run(app: &App, file: &Path) -> Result<Passed, String> {
     judging::judge(app.console(), file, failure_page, &|origin| scenario_of(app, origin))
 }
 
-/// The present scenario of a kept failure. Its own sweep prints its warnings.
+/// The present scenario of a kept failure. Its own sweep prints its advice.
 pub(crate) fn scenario_of(app: &App, origin: &Origin) -> Result<Case, UsageError> {
     let values = origin
         .set
@@ -65,15 +65,6 @@ pub(crate) fn portable(scenario: &str) -> String {
     files.and_then(|files| compose_files::joined(&files).ok()).unwrap_or_else(|| inside(scenario))
 }
 
-/// The results of all kept plans.
-#[derive(Default)]
-pub(crate) struct Judged {
-    pub(crate) wrong: Vec<SideFailure>,
-
-    /// How many have passed with a warning.
-    pub(crate) partly_checked: usize,
-}
-
 /// The name of a kept plan in tests and reports: `kept/`, and its path in the folder of kept plans without `.toml`.
 #[must_use]
 pub fn name(library: &Library, file: &Path) -> String {
@@ -85,34 +76,37 @@ pub fn name(library: &Library, file: &Path) -> String {
 ///
 /// # Errors
 /// If `out` cannot be written to.
-pub(crate) fn judge_all(app: &App, files: &[PathBuf], out: &mut dyn Write) -> Result<Judged, UsageError> {
-    let mut judged = Judged::default();
-    warn_about_misplaced(app);
+pub(crate) fn judge_all(
+    app: &App,
+    files: &[PathBuf],
+    out: &mut dyn Write,
+) -> Result<Vec<SideFailure>, UsageError> {
+    let mut wrong = Vec::new();
+    reject_misplaced(app).map_err(UsageError::new)?;
     for file in files {
         match run(app, file) {
             Ok(Passed { undecided: Some(page), .. }) => {
                 let verdict = Verdict::unknown("kept-plan", "its runs have not tested what it was kept for");
-                judged.wrong.push(side_failure(app, file, verdict, page));
+                wrong.push(side_failure(app, file, verdict, page));
             }
             Ok(passed) => {
-                judged.partly_checked += usize::from(passed.has_warned);
                 passed.text(file).iter().try_for_each(|text| print(out, text))?;
             }
             Err(page) => {
                 let violation =
                     Violation::new("kept-plan", "the plan does not give the result that it expects");
-                judged.wrong.push(side_failure(app, file, violation.into(), page));
+                wrong.push(side_failure(app, file, violation.into(), page));
             }
         }
     }
-    for SideFailure { page, .. } in &judged.wrong {
+    for SideFailure { page, .. } in &wrong {
         print(out, &format!("{page}\n"))?;
     }
     if !files.is_empty() {
-        let expected = files.len() - judged.wrong.len();
+        let expected = files.len() - wrong.len();
         print(out, &format!("kept plans: {expected} of {} as expected\n", files.len()))?;
     }
-    Ok(judged)
+    Ok(wrong)
 }
 
 fn side_failure(app: &App, file: &Path, verdict: Verdict, page: String) -> SideFailure {
@@ -127,16 +121,16 @@ fn side_failure(app: &App, file: &Path, verdict: Verdict, page: String) -> SideF
     SideFailure::new(Cause::KeptPlan, scenario, seed, verdict).shown(page, Some(file), replay)
 }
 
-/// Warns about each folder that has the kept plans of the command, if its own folder has none.
-pub(crate) fn warn_about_misplaced(app: &App) {
+/// The error names each folder that has the kept plans of the command, if its own folder has none.
+pub(crate) fn reject_misplaced(app: &App) -> Result<(), String> {
     let folder = app.library.regressions();
     // A command that chooses its folder may do so to leave the plans next to it to another command.
     if folder != Library::in_folder(app.library.folder()).regressions() {
-        return;
+        return Ok(());
     }
     let (systems, of_plain_tests) = (app.registry.names(), folder.with_file_name("tests"));
-    let warnings = misplaced::near(&folder, |file, plan| {
+    let found = misplaced::near(&folder, |file, plan| {
         !file.starts_with(&of_plain_tests) && plan.plan_head(&systems).is_ok()
     });
-    warnings.iter().for_each(|warning| notice(warning));
+    if found.is_empty() { Ok(()) } else { Err(found.join("\n")) }
 }

@@ -3,19 +3,23 @@
 use std::ffi::OsString;
 use std::io;
 
+use stormglass_core::finding::UNTESTED;
+use stormglass_explore::report::ALERTS;
 use stormglass_explore::{Case, Registry};
 use stormglass_plan::scenario::Scenario;
 use stormglass_runner::alerts::{AlertCheck, needs_promtool};
-use stormglass_runner::plain_test::{PlainTest, warn_about_orphans};
+use stormglass_runner::plain_test::{PlainTest, reject_orphans};
 use stormglass_runner::test_sweep::{Found, TestSweep, seeds_to_run};
 
 use crate::exit::{ExitStatus, UsageError};
 use crate::{App, Library, kept};
 
-/// Warns about the kept plans that neither the scenarios of this command nor any plain test runs.
-pub fn warn_about_unused_plans(app: &App) {
-    kept::warn_about_misplaced(app);
-    warn_about_orphans();
+/// Looks for kept plans that neither the scenarios of this command nor any plain test runs.
+///
+/// # Errors
+/// If there are any.
+pub fn reject_unused_plans(app: &App) -> Result<(), String> {
+    kept::reject_misplaced(app).and_then(|()| reject_orphans())
 }
 
 /// Executes any command for the scenario of a test, and prints its output.
@@ -61,6 +65,10 @@ pub fn judge_first(
     if needs_promtool(scenario) && unchecked_alerts(scenario, sweep.registry).is_some() {
         return Ok(None);
     }
+    // A test of its own fails or is ignored for these alerts.
+    let unchecked =
+        unchecked_alerts(scenario, sweep.registry).map(|why| scenario.clone().accept(UNTESTED, ALERTS, &why));
+    let scenario = unchecked.as_ref().unwrap_or(scenario);
     let extend = |case: Case, scenario: &Scenario| match alerts {
         Some(alerts) => alerts.clone().sampling(case, scenario),
         None => case,

@@ -1,16 +1,22 @@
 //! Finds systems, scenarios and planted bugs by the words that the user typed.
 
+use std::ops::Range;
 use std::path::{Path, absolute};
 
 use glob::Pattern;
 use stormglass_core::bug::Bug;
 use stormglass_core::facts::Facts;
+use stormglass_core::finding::UNTESTED;
 use stormglass_explore::Subject;
+use stormglass_explore::report::ALERTS;
 use stormglass_plan::problem::nearest;
+use stormglass_plan::scenario::KnownFailure;
 use stormglass_plan::scenario::Scenario;
+use stormglass_runner::alerts::{AlertCheck, INSTALL, needs_promtool};
 
 use crate::app::App;
 use crate::exit::UsageError;
+use crate::library::Loaded;
 use crate::library::{LeftOut, is_path, is_pattern, is_toml, no_scenario};
 use crate::output::notice;
 
@@ -57,8 +63,60 @@ impl App {
             }
         }
         self.announce_shipped(&names)?;
-        self.warn_about_left_out(words);
         Ok(names)
+    }
+
+    /// The same for a command whose exit code stands for the project.
+    ///
+    /// # Errors
+    /// Also if the words would match a file that cannot run.
+    pub(crate) fn scenarios_to_test(&self, words: &[String]) -> Result<Vec<String>, UsageError> {
+        match self.left_out(words).first() {
+            Some(file) => Err(UsageError::new(file.to_string())),
+            None => self.scenarios(words),
+        }
+    }
+
+    /// A shipped scenario must not pass in the place of a file that the project has lost. Only an example of a planted bug, or one of another group than
+    /// those of the project, can be meant, and not if its report `is_for_ci`.
+    ///
+    /// # Errors
+    /// If one of these scenarios may be such a substitute.
+    pub(crate) fn reject_substitutes(&self, names: &[String], is_for_ci: bool) -> Result<(), UsageError> {
+        let own = self.library.own_names().unwrap_or_default();
+        let group = |name: &str| name.split('/').next().map(str::to_owned);
+        let is_substitute = |name: &&String| {
+            self.library.is_shipped(name)
+                && own.iter().any(|it| is_for_ci || group(it) == group(name) && !name.contains("/bug-"))
+        };
+        names.iter().find(is_substitute).map_or(Ok(()), |name| Err(UsageError::new(format!(
+"`{}` has no scenario `{name}`, and the shipped one would test nothing of your project; to use that, run `{}`",
+self.library.folder().display(), self.line(&format!("copy {name}"))))))
+    }
+
+    /// Accepts that these seeds do not test the alerts of a scenario, if the command line has chosen that or the scenario is a shipped one.
+    ///
+    /// # Errors
+    /// If a scenario of the project has alerts, and `promtool` is missing.
+    pub(crate) fn settle_alerts(
+        &self,
+        loaded: &mut Loaded,
+        engine: &str,
+        seeds: &Range<u64>,
+    ) -> Result<(), UsageError> {
+        let Some(why) = AlertCheck::why_unchecked(&loaded.scenario, engine, seeds) else { return Ok(()) };
+        let scenario = &mut loaded.scenario;
+        let is_accepted = scenario
+            .known
+            .iter()
+            .any(|it| (&it.check[..], it.finding.as_deref()) == (UNTESTED, Some(ALERTS)));
+        if why == INSTALL && !is_accepted && !self.library.is_original(&scenario.name) {
+            return Err(UsageError::new(format!("`{}` tests alerting rules, but {why}", scenario.name)));
+        }
+        if !is_accepted && !needs_promtool(scenario) {
+            scenario.known.push(KnownFailure::of(UNTESTED, ALERTS, why));
+        }
+        Ok(())
     }
 
     /// The files that the words would match if they were scenarios; all such files if there are no words.
@@ -75,9 +133,9 @@ impl App {
         self.library.left_out_among(&|name| words.is_empty() || words.iter().any(|word| matches(name, word)))
     }
 
-    /// Prints a warning for each of [these files](App::left_out).
-    pub(crate) fn warn_about_left_out(&self, words: &[String]) {
-        self.left_out(words).iter().for_each(|file| notice(&format!("warning: {file}")));
+    /// Prints a note for each of [these files](App::left_out).
+    pub(crate) fn note_left_out(&self, words: &[String]) {
+        self.left_out(words).iter().for_each(|file| notice(&format!("note: {file}")));
     }
 
     /// A note that names the scenarios which a command skips if there are no words.

@@ -4,6 +4,7 @@ use stormglass_core::random::Seed;
 use stormglass_core::verdict::{Verdict, Violation};
 use stormglass_explore::Report;
 use stormglass_plan::scenario::{Expect, Scenario};
+use stormglass_report::findings::Findings;
 use stormglass_report::sweeps::{ReportedFailure, ScenarioResult};
 use stormglass_report::{Outcome, Tally};
 
@@ -78,6 +79,7 @@ impl SideFailure {
             file: file.clone(),
             tally,
             outcome: if verdict.violation().is_some() { Outcome::Violated } else { Outcome::Unknown },
+            findings: Findings::of(scenario, tally),
             failures: vec![failure],
         }
     }

@@ -20,13 +20,11 @@ use stormglass_explore::logging::Directives;
 use stormglass_explore::shrink::Effort;
 use stormglass_report::resilience::Surveyed;
 use stormglass_report::sweeps::{self, ScenarioResult};
-use stormglass_report::{Outcome, Tally};
 
 use crate::app::App;
 use crate::exit::UsageError;
 use crate::files;
-use crate::library::Loaded;
-use crate::output::{count, not_printed, notice, print};
+use crate::output::{not_printed, notice, print};
 use crate::side_failure::SideFailure;
 
 use claims::Shown;
@@ -134,12 +132,6 @@ pub(crate) struct SweepReport<'a> {
     pub(crate) log: Option<&'a Directives>,
     /// If the sweep was stopped: the number of scenarios that should have run.
     pub(crate) stopped: Option<usize>,
-    /// The scenarios that test only alerts, which could not be checked.
-    pub(crate) not_run: &'a [Loaded],
-    /// The number of files that look like scenarios, but did not run.
-    pub(crate) left_out: usize,
-    /// The number of kept plans that have passed with a warning.
-    pub(crate) partly_checked_plans: usize,
 }
 
 impl SweepReport<'_> {
@@ -221,61 +213,9 @@ impl SweepReport<'_> {
         let surveys = Vec::from_iter(results.iter().map(|result| pages.surveyed(result)));
         let results = results.iter().map(|result| pages.scenario_result(result));
         let results = results.chain(side_failures.iter().map(|failure| Ok(failure.result())));
-        let tally = &Tally::default();
-        let not_run = self.not_run.iter().map(|loaded| {
-            let (scenario, file) = (&loaded.scenario, loaded.file().map(str::to_owned));
-            Ok(ScenarioResult { scenario, file, tally, outcome: Outcome::Unknown, failures: Vec::new() })
-        });
 
-        let results = results.chain(not_run);
         let text = write(&results.collect::<Result<Vec<_>, _>>()?, &surveys);
         out.write_all(text.as_bytes()).map_err(|error| not_printed(&error))
-    }
-
-    /// What was asked for, but not checked.
-    fn omissions(&self, results: &[SweepResult]) -> Vec<String> {
-        let alerts =
-            results.iter().filter(|result| result.has_unchecked_alerts()).count() + self.not_run.len();
-        // The tour of the shipped scenarios has one line of its own about them.
-        let alerts = (alerts > 0 && self.rows != Rows::Systems { is_shipped: true })
-            .then(|| format!("alerts of {} NOT CHECKED", count(alerts, "scenario")));
-        let files = (self.left_out > 0).then(|| format!("{} LEFT OUT", count(self.left_out, "file")));
-        let plans = (self.partly_checked_plans > 0)
-            .then(|| format!("{} NOT fully checked", count(self.partly_checked_plans, "kept plan")));
-
-        let gaps: usize = results.iter().flat_map(|result| &result.resilience).map(|it| it.gaps.len()).sum();
-        let gaps =
-            (gaps > 0).then(|| format!("{} of the resilience report NOT MEASURED", count(gaps, "part")));
-        let objectives = results.iter().any(SweepResult::has_unchecked_objectives);
-        let objectives = objectives
-            .then(|| "objectives NOT CHECKED, because only a resilience report has their figures".to_owned());
-        alerts
-            .into_iter()
-            .chain(objectives)
-            .chain(gaps)
-            .chain(files)
-            .chain(plans)
-            .chain(beyond::total(results))
-            .collect()
-    }
-
-    /// Says so if no request was sent, or no failover happened. The tour of the shipped scenarios has drills of both kinds on purpose.
-    fn idleness(&self, results: &[SweepResult]) -> Vec<String> {
-        let mut idle: SortedMap<&str, usize> = SortedMap::new();
-        for result in results.iter().filter(|it| {
-            it.tally.skipped == 0 && !it.tally.settled() && self.rows != Rows::Systems { is_shipped: true }
-        }) {
-            result
-                .tally
-                .claims(&result.scenario)
-                .idleness()
-                .for_each(|words| *idle.entry(words).or_default() += 1);
-        }
-        let phrase = |(words, scenarios): (&str, usize)| match results.len() {
-            1 => words.to_owned(),
-            _ => format!("{words} in {}", count(scenarios, "scenario")),
-        };
-        idle.into_iter().map(phrase).collect()
     }
 
     fn print_text(
@@ -285,6 +225,12 @@ impl SweepReport<'_> {
         pages: &mut FailurePages<'_>,
         out: &mut dyn Write,
     ) -> Result<(), UsageError> {
+        claims::print_findings(
+            results,
+            matches!(self.rows, Rows::Scenarios { .. }),
+            self.options.details,
+            out,
+        )?;
         for surveyed in results.iter().filter_map(|result| pages.surveyed(result)) {
             print(out, &format!("{}\n", surveyed.text()))?;
         }
@@ -313,13 +259,7 @@ impl SweepReport<'_> {
 
     /// How much ran, whether everything was as expected, and whether the sweep was stopped.
     fn totals(&self, results: &[SweepResult], side_failures: &[SideFailure]) -> String {
-        let totals = summary::totals(
-            results,
-            side_failures,
-            &self.omissions(results),
-            &self.idleness(results),
-            self.stopped.is_some(),
-        );
+        let totals = summary::totals(results, side_failures, self.stopped.is_some());
         let Some(scenarios) = self.stopped else { return totals };
         let runs: u64 = results.iter().map(|result| result.tally.runs).sum();
         let left = scenarios - results.len();

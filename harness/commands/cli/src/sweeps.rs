@@ -1,14 +1,15 @@
 //! Runs the seeds of all scenarios, one scenario after another.
 
 pub(crate) mod script_tests;
-mod survey;
 
 use std::ops::{ControlFlow, Range};
 
 use stormglass_explore::failure_groups::FailureGroup;
 use stormglass_explore::{Case, Report, Sweep};
 use stormglass_report::Tally;
+use stormglass_report::resilience::{self, Resilience};
 use stormglass_runner::output::announce;
+use stormglass_runner::surveying::{Extent, Surveying};
 use stormglass_runner::sweeping::{self, Sweeping};
 
 use crate::exit::{ExitStatus, UsageError};
@@ -27,8 +28,8 @@ pub(crate) struct PreparedSweep {
     pub(crate) loaded: Loaded,
     pub(crate) case: Case,
     pub(crate) seeds: Range<u64>,
-    /// Whether the experiments of a resilience report run first.
-    pub(crate) surveys: bool,
+    /// The experiments of a resilience report that run first.
+    pub(crate) survey: Option<Extent>,
 }
 
 /// When the sweep of a scenario ends.
@@ -103,7 +104,8 @@ impl Runner<'_> {
             progress = progress.only_on_terminal();
         }
         let mut results = Vec::new();
-        for PreparedSweep { loaded, case, mut seeds, surveys } in sweeps {
+        for PreparedSweep { loaded, case, mut seeds, survey } in sweeps {
+            let surveys = survey.is_some();
             if self.stoppable.requested() {
                 break;
             }
@@ -124,9 +126,16 @@ impl Runner<'_> {
                 loaded.called.clone(),
                 loaded.file().map(str::to_owned),
             );
-            if surveys {
-                survey::run(&case, &mut result, (self.jobs, self.stoppable), &mut announce_new)
-                    .map_err(|problem| loaded.error(&problem))?;
+            result.written_name.clone_from(&loaded.written_name);
+            if let Some(extent) = survey {
+                let (name, stop) = (&loaded.scenario.name, Some(self.stoppable.flag()));
+                let mut each = |so_far: &Resilience, report| {
+                    result.tally.add(report, &loaded.scenario.expect);
+                    announce_new(&result.tally);
+                    resilience::news(so_far).iter().for_each(|it| announce(&format!("{name}: {it}")));
+                };
+                let surveyed = Surveying { name, case: &case, extent, jobs: self.jobs, stop }.run(&mut each);
+                result.resilience = surveyed.map_err(|problem| loaded.error(&problem))?;
                 // After a violation, a storm would find the same with more faults.
                 if result.tally.violated > 0 || loaded.scenario.nemesis.is_none() {
                     seeds.end = seeds.start;

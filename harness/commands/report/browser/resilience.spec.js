@@ -18,7 +18,7 @@ test("names and logs stay text, and the page fits a phone", async ({ page }) => 
   await page.setViewportSize({ width: 390, height: 800 });
   for (const name of ["resilience", "resilience-compared"]) {
     const problems = await open(page, name);
-    for (const place of [".story", ".tests", ".warnings", ".gap", ".points"]) {
+    for (const place of [".story", ".tests", ".findings", ".points"]) {
       await expect(page.locator(place).first()).toContainText("<img src=x onerror=");
     }
     expect(await page.evaluate(() => [window.broken, document.images.length, document.documentElement.scrollWidth])).toEqual([undefined, 0, 390]);

@@ -12,6 +12,8 @@ use stormglass_core::verdict::Verdict;
 use stormglass_explore::incident::Incident;
 use stormglass_explore::resilience::{Edge, Experiment, ExperimentKind, Measured, ServiceFault, TestResult};
 use stormglass_plan::scenario::Scenario;
+use stormglass_report::Tally;
+use stormglass_report::findings::Findings;
 use stormglass_report::resilience::{Resilience, Surveyed, html};
 use stormglass_report::{Failure, Page, incident_page};
 
@@ -41,7 +43,8 @@ fn main() -> Result<(), Box<dyn Error>> {
         out.flush()?;
     }
     let resilience = &resilience();
-    let stacks = ["old", "new"].map(|name| Surveyed { name, resilience, replay: MARKUP.to_owned() });
+    let findings = || Findings::of(&Scenario::named(MARKUP), &Tally::default());
+    let stacks = ["old", "new"].map(|name| Surveyed::new(name, resilience, MARKUP.to_owned(), findings()));
     fs::write(folder.join("resilience.html"), html(MARKUP, MARKUP, &stacks[..1]))?;
     fs::write(folder.join("resilience-compared.html"), html(MARKUP, MARKUP, &stacks))?;
     Ok(())
@@ -64,7 +67,7 @@ fn resilience() -> Resilience {
             ..Measured::default()
         }),
         tests: vec![(markup(), TestResult::Passed)],
-        warnings: vec![markup()],
+        figures: vec![markup()],
         story: vec![(Time::ZERO, format!("fault: {service}")), (Time::ZERO, markup())],
     });
     Resilience {

@@ -7,16 +7,17 @@ mod claim;
 mod faults;
 mod objectives;
 mod table;
+mod waivers;
 
 use serde::Serialize;
+use stormglass_core::evidence::IS_EVALUATED;
 use stormglass_core::evidence::{EACH_CLIENT, Finding, Topic};
-use stormglass_explore::evidence::{FAILOVER, REQUESTS};
+use stormglass_core::finding::Class;
+use stormglass_explore::evidence::REQUESTS;
 use stormglass_plan::scenario::{Expect, Scenario};
 
-use crate::coverage::Checked;
 use crate::reach::Reached;
 use crate::result::{Outcome, Tally};
-use claim::Weight;
 pub use claim::{Claim, Status};
 pub(crate) use faults::{never_happened, without_outages};
 
@@ -40,8 +41,10 @@ impl Claims {
         let unserved =
             evidence().find(|(it, _)| (&it.claim[..], it.finding) == (EACH_CLIENT, Finding::Lacking));
         claims.add_unserved(unserved.map_or(0, |(_, counts)| counts.runs));
-        claims.add_checked(&checked, Some(scenario));
+        faults::add_written(&mut claims, &checked);
+        checks::add(&mut claims, &checked, scenario);
         objectives::add_figures(&mut claims, scenario, tally);
+        objectives::add_cells(&mut claims, scenario);
         faults::add_effects(&mut claims, scenario, tally);
         faults::add_blocks(&mut claims, scenario, tally);
         faults::add_failover(&mut claims, scenario, &checked);
@@ -52,14 +55,9 @@ impl Claims {
             claims.0.retain(|it| (it.topic, &it.name[..]) != (Topic::Run, REQUESTS) || !it.is_unjudged());
         }
         claims.add_runs(tally);
+        waivers::add_notes(&mut claims, &tally.totals);
+        waivers::apply(&mut claims, scenario);
         claims.0.sort_by_key(|claim| claim.topic);
-        claims
-    }
-
-    /// The claims that the counts of checks alone decide.
-    pub(crate) fn of_checked(checked: &Checked, scenario: Option<&Scenario>) -> Claims {
-        let mut claims = Claims::default();
-        claims.add_checked(checked, scenario);
         claims
     }
 
@@ -84,44 +82,40 @@ impl Claims {
     /// Why the sweep is undecided even if all its runs are ok. A fault that did not happen comes first, because it explains the rest.
     #[must_use]
     pub fn missing(&self) -> Option<String> {
-        self.unjudged(Weight::Required).min_by_key(|it| it.topic != Topic::Fault).map(Claim::sentence)
-    }
-
-    /// The claims that keep a pass from being fully checked.
-    pub fn omissions(&self) -> impl Iterator<Item = &Claim> {
-        self.unjudged(Weight::Expected)
-    }
-
-    /// A sentence for each claim that has tested less than it seems to, and for each omission.
-    #[must_use]
-    pub fn warnings(&self) -> Vec<String> {
-        let untested = self
-            .iter()
-            .filter(|it| it.is_unjudged() && it.weight > Weight::Optional && it.topic != Topic::Check);
-        untested.map(Claim::sentence).collect()
+        self.unjudged(Class::Undecided).min_by_key(|it| it.topic != Topic::Fault).map(Claim::sentence)
     }
 
     /// Whether more seeds could add evidence that the verdict needs.
     #[must_use]
     pub fn lacks_evidence(&self) -> bool {
-        self.omissions().next().is_some() || self.missing().is_some()
+        self.unjudged(Class::Undecided).next().is_some()
     }
 
-    /// What the last line of a report must say about a sweep that was idle.
-    pub fn idleness(&self) -> impl Iterator<Item = &'static str> {
-        [(Topic::Run, REQUESTS, NO_REQUEST), (Topic::Failover, FAILOVER, "no failover happened")]
-            .into_iter()
-            .filter_map(|(topic, name, words)| self.find(topic, name)?.is_unjudged().then_some(words))
+    /// The claims that no run has judged, except the idle ones. A fault that did not happen comes first.
+    pub(crate) fn findings(&self) -> impl Iterator<Item = crate::findings::Finding> {
+        let (faults, others): (Vec<&Claim>, Vec<&Claim>) =
+            self.iter().partition(|it| it.topic == Topic::Fault);
+        faults.into_iter().chain(others).filter_map(Claim::finding).chain(self.never_reached())
     }
 
-    /// Whether no run has sent a request.
-    #[must_use]
-    pub fn lacks_requests(&self) -> bool {
-        self.find(Topic::Run, REQUESTS).is_some_and(Claim::is_unjudged)
+    /// The conditions that no run has reached, except those that have a note of their own.
+    fn never_reached(&self) -> Option<crate::findings::Finding> {
+        let has_note =
+            |name: &str| self.iter().any(|it| it.note.as_ref().is_some_and(|(subject, _)| subject == name));
+        let never = self.unjudged(Class::Idle).filter(|it| it.topic == Topic::Reach).map(|it| &it.name[..]);
+        let never = Vec::from_iter(never.filter(|name| !has_note(name)));
+        let more =
+            never.len().checked_sub(MOST_NAMED).filter(|&it| it > 0).map(|it| format!("; and {it} more"));
+        let text = format!(
+            "no run reached: {}{}",
+            never[..never.len().min(MOST_NAMED)].join("; "),
+            more.unwrap_or_default()
+        );
+        (!never.is_empty()).then(|| crate::findings::Finding::new(Class::Advice, "never-reached", text))
     }
 
-    fn unjudged(&self, weight: Weight) -> impl Iterator<Item = &Claim> {
-        self.iter().filter(move |it| it.is_unjudged() && it.weight == weight)
+    fn unjudged(&self, class: Class) -> impl Iterator<Item = &Claim> {
+        self.iter().filter(move |it| it.is_unjudged() && it.class == class)
     }
 
     fn find(&self, topic: Topic, name: &str) -> Option<&Claim> {
@@ -142,13 +136,8 @@ impl Claims {
     }
 
     /// Adds a limit of the runs that belongs to no other claim.
-    fn warn(&mut self, sentence: impl Into<String>) {
-        self.push(Topic::Run, claim::WARNING).doubt(Weight::Notable, sentence);
-    }
-
-    fn add_checked(&mut self, checked: &Checked, scenario: Option<&Scenario>) {
-        faults::add_written(self, checked, scenario.is_some_and(|it| it.nemesis.is_none()));
-        checks::add(self, checked, scenario);
+    fn remark(&mut self, class: Class, name: &str, sentence: impl Into<String>) {
+        self.push(Topic::Run, name).doubt(class, sentence);
     }
 
     /// A few runs in which all clients came back must not hide that most runs ended with one that did not.
@@ -160,7 +149,7 @@ impl Claims {
                  `phases.settle` or `phases.finish`",
                 runs + served
             );
-            self.entry(Topic::Recovery, EACH_CLIENT).doubt(Weight::Expected, sentence);
+            self.entry(Topic::Recovery, EACH_CLIENT).doubt(Class::Undecided, sentence);
         }
     }
 
@@ -168,17 +157,23 @@ impl Claims {
         // A drill is not meant to reach the conditions of its system. Those of programs are written in the scenario.
         let is_claimed = scenario.nemesis.is_some() || scenario.params.contains_key("program");
         for (name, runs) in reached.counts().filter(|_| is_claimed) {
-            self.push(Topic::Reach, &name)
-                .judge(runs, "runs")
-                .without_cases(Weight::Optional, "NEVER reached");
+            let claim = self.push(Topic::Reach, &name).judge(runs, "runs");
+            match name.strip_suffix(IS_EVALUATED) {
+                Some(always) => claim.without_cases(
+                    Class::Undecided,
+                    format!("no run has evaluated {always}; send what reaches it"),
+                ),
+                None => claim.without_cases(Class::Idle, "NEVER reached"),
+            }
         }
-        reached.warnings().into_iter().for_each(|warning| self.warn(warning));
+
+        reached.advice().into_iter().for_each(|text| self.remark(Class::Advice, "conditions", text));
     }
 
     /// Every failed run counts, also if it has left no evidence, as after an abort.
     fn add_runs(&mut self, tally: &Tally) {
         if self.find(Topic::Run, REQUESTS).is_some() {
-            self.entry(Topic::Run, REQUESTS).without_cases(Weight::Optional, NO_REQUEST);
+            self.entry(Topic::Run, REQUESTS).without_cases(Class::Idle, NO_REQUEST);
         }
         let failed = [
             (Status::Violated, tally.violated, tally.first_violation()),
@@ -192,6 +187,9 @@ impl Claims {
         }
     }
 }
+
+/// A sentence names this many conditions that no run has reached.
+const MOST_NAMED: usize = 5;
 
 /// The words for a sweep without traffic.
 const NO_REQUEST: &str = "no request was sent";

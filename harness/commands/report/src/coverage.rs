@@ -5,10 +5,9 @@ use std::collections::{BTreeMap, BTreeSet};
 use serde::Serialize;
 use stormglass_core::coverage::Coverage;
 use stormglass_explore::Report;
-use stormglass_explore::report::{AFTER_LOSS, KNOWN, WARNED};
+use stormglass_explore::report::{AFTER_LOSS, KNOWN};
 use stormglass_explore::report::{TARGETS, WITHIN_BOUNDS};
 
-use crate::claims::Claims;
 use crate::table::filled_columns;
 use crate::totals::Totals;
 
@@ -27,9 +26,7 @@ pub struct Checked {
     /// How often a node took a new role after the first fault; `None` if the roles of the system are fixed.
     #[serde(skip)]
     pub(crate) role_changes: Option<Counts>,
-    /// The warnings of the system, by their texts.
-    #[serde(skip)]
-    pub(crate) warned: BTreeMap<String, Counts>,
+
     /// For each known failure, the runs without it, and as excused those with it.
     #[serde(skip)]
     known: BTreeMap<String, Counts>,
@@ -45,34 +42,6 @@ pub(crate) struct Counts {
 }
 
 impl Checked {
-    /// A sentence for each written fault that missed all of its targets, or some because of the budget, and the warnings of the system.
-    #[must_use]
-    pub fn warnings(&self) -> Vec<String> {
-        Claims::of_checked(self, None).warnings()
-    }
-
-    /// What a sweep that passed says nothing about, with the reason: the checks that excused everything, the faults that never happened,
-    /// and the known failures that did.
-    #[must_use]
-    pub fn omissions(&self) -> Vec<(&str, &'static str)> {
-        let checks = self
-            .all_excused()
-            .into_iter()
-            .map(|check| (check, "was NOT CHECKED: it excused all of its cases"));
-        checks
-            .chain(
-                self.not_injected()
-                    .into_iter()
-                    .map(|fault| (fault, "was NOT INJECTED: it never had a target")),
-            )
-            .chain(
-                self.known_shown()
-                    .into_iter()
-                    .map(|name| (name, "has OCCURRED: its check judged nothing after it")),
-            )
-            .collect()
-    }
-
     /// The cases of one run.
     #[must_use]
     pub fn in_run(report: &Report) -> Checked {
@@ -89,7 +58,7 @@ impl Checked {
             match &of[..] {
                 TARGETS => checked.faults.insert(check.clone(), counts),
                 KNOWN => checked.known.insert(check.clone(), counts),
-                WARNED => checked.warned.insert(check.clone(), counts),
+
                 Coverage::ROLE_CHANGES if check == Coverage::NEMESIS => checked.role_changes.replace(counts),
                 _ => checked.checks.entry(check.clone()).or_default().insert(of.clone(), counts),
             };

@@ -2,17 +2,20 @@
 
 use std::fmt::Write;
 
+use stormglass_core::finding::Class;
 use stormglass_core::random::Seed;
 use stormglass_core::verdict::{Undecided, Verdict, Violation};
 use stormglass_explore::Minimized;
 use stormglass_explore::blame::{Decided, ForkMode, Moment};
 use stormglass_explore::identity::Identity;
+use stormglass_explore::known_entry::Target;
 use stormglass_explore::report::{Line, Report};
 use stormglass_explore::shrink::EndReason;
 use stormglass_plan::scenario::Scenario;
 use stormglass_plan::secrets;
 
 use crate::coverage::Checked;
+use crate::findings::{Finding, Findings};
 use crate::needs;
 use crate::result::Tally;
 
@@ -99,6 +102,13 @@ pub fn failure_page(failure: &Failure<'_>) -> String {
             page.push_str(&head("KNOWN", "no other check is violated", None));
             indent(&mut page, "`--set known=[]` shows the story");
         }
+        Verdict::Ok if let [first, ..] = &doubts(scenario, shown)[..] => {
+            page.push_str(&head("UNDECIDED", &first.check, None));
+            doubts(scenario, shown).iter().for_each(|doubt| indent(&mut page, &doubt.text));
+            if !shown.timeline.is_empty() {
+                page.extend(["\n", &timeline_text(&shown.timeline)]);
+            }
+        }
         Verdict::Ok => {
             let checked = Checked::in_run(shown);
             let idle = checked.idle();
@@ -114,10 +124,17 @@ pub fn failure_page(failure: &Failure<'_>) -> String {
             for check in partly {
                 indent(&mut page, &format!("{check} excused all of its cases of one kind"));
             }
-            if let Some(reason) = Tally::of_faults(shown).missing(scenario) {
-                indent(&mut page, &format!("NOT FULLY CHECKED: {reason}"));
+            let findings = Findings::of(scenario, &Tally::of_faults(shown));
+            for finding in
+                findings.iter().filter(|it| it.class != Class::Accepted && it.check != "never-reached")
+            {
+                let word = if finding.is_reason() && finding.first_seed.is_none() {
+                    "this run lacks evidence"
+                } else {
+                    finding.class.word()
+                };
+                indent(&mut page, &format!("{word}: {}", finding.text));
             }
-            checked.warnings().iter().for_each(|warning| indent(&mut page, warning));
             if !shown.timeline.is_empty() {
                 page.extend(["\n", &timeline_text(&shown.timeline)]);
             }
@@ -143,10 +160,11 @@ pub fn failure_page(failure: &Failure<'_>) -> String {
     needs::text(report, shown).iter().for_each(|text| line(&mut page, "needs", text));
     if let Some(entries) = needs::known_entries(report) {
         let place = match entries.chars().next() {
-            Some('[') => "the end of the scenario",
-            Some('-') => "the list `known` under `x-stormglass` in the Compose file",
-            _ => "the test",
-        };
+            Some('[') => Target::Scenario,
+            Some('-') => Target::ComposeFile,
+            _ => Target::Test,
+        }
+        .place();
         line(&mut page, "accept", &format!("until it is fixed, add this to {place}:"));
         indent(&mut page, &entries);
     }
@@ -155,6 +173,13 @@ pub fn failure_page(failure: &Failure<'_>) -> String {
     page.truncate(page.trim_end().len());
     // A test shows its page in a panic, which no output masks.
     secrets::masked(&page).into_owned()
+}
+
+/// The signs of lasting harm that a run has seen, and that its scenario does not accept.
+#[must_use]
+pub fn doubts(scenario: &Scenario, report: &Report) -> Vec<Finding> {
+    let findings = Findings::of(scenario, &Tally::of_faults(report));
+    findings.iter().filter(|it| it.is_reason() && it.first_seed.is_some()).cloned().collect()
 }
 
 /// A timeline, with a newline after each line.

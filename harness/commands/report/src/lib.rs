@@ -30,6 +30,7 @@ pub mod blame;
 pub mod page;
 pub mod result;
 pub mod claims;
+pub mod findings;
 pub mod coverage;
 pub mod reach;
 pub mod figures;
@@ -45,7 +46,6 @@ pub mod table;
 pub mod command_line;
 mod kind_name;
 pub mod needs;
-mod similar_warnings;
 
 #[doc(hidden)]
 pub use kind_name::kind_name;

@@ -1,7 +1,7 @@
 //! The overview of a sweep as one HTML file: verdicts, reach, what each check judged, the effects of faults, and links to failures.
 
 use crate::claims::{Claims, Status};
-use crate::needs::beyond_promise;
+use crate::findings::Findings;
 use crate::totals::BeyondGroup;
 use askama::Template;
 use stormglass_core::random::Seed;
@@ -10,7 +10,7 @@ use stormglass_plan::diagnosis::BeyondPromise;
 use stormglass_plan::scenario::Scenario;
 
 use crate::reach::{self, Reached};
-use crate::result::{Outcome, Tally};
+use crate::result::Tally;
 use crate::{coverage, results};
 
 /// The page while it is put together. It needs no network.
@@ -30,8 +30,7 @@ pub struct Sweep {
     name: String,
     about: String,
     result: String,
-    /// The class of the result in the style sheet.
-    class: &'static str,
+    findings: Findings,
     /// The numbers of runs that were ok, violated and unknown.
     verdicts: [u64; 3],
     /// The number of conditions and points that were never reached, and of all. A drill has none.
@@ -69,6 +68,7 @@ impl Overview {
             crate::page::STYLE,
             include_str!("../templates/comparison.css"),
             include_str!("../templates/overview.css"),
+            include_str!("../templates/findings.css"),
         ]
         .concat();
         Overview { totals: totals.to_owned(), problems: Vec::new(), sweeps: Vec::new(), style }
@@ -88,8 +88,9 @@ impl Overview {
     #[must_use]
     #[expect(clippy::missing_panics_doc, reason = "writing to a string cannot fail")]
     pub fn html(mut self) -> String {
-        self.sweeps
-            .sort_by_key(|sweep| ["bad", "lost", "good"].iter().position(|class| *class == sweep.class));
+        self.sweeps.sort_by_key(|sweep| {
+            ["bad", "lost", "good"].iter().position(|class| *class == sweep.findings.colour())
+        });
         self.render().expect("writing to a string cannot fail")
     }
 }
@@ -97,13 +98,9 @@ impl Overview {
 impl Sweep {
     /// The results of a scenario, without its failures.
     #[must_use]
-    pub fn new(scenario: &Scenario, tally: &Tally) -> Sweep {
+    pub fn new(scenario: &Scenario, tally: &Tally, findings: Findings) -> Sweep {
         let (checked, reached) = (tally.checked(), Reached::of(scenario, tally));
-        let class = match tally.outcome(scenario) {
-            Outcome::Found | Outcome::Ok if is_complete(scenario, tally) => "good",
-            Outcome::Found | Outcome::Ok | Outcome::Unknown => "lost",
-            Outcome::NotFound | Outcome::Violated => "bad",
-        };
+
         let conditions = reached.rows();
         // A drill is not meant to reach the conditions of its system. Those of programs are written in the scenario.
         let is_drill = scenario.nemesis.is_none() && !scenario.params.contains_key("program");
@@ -123,7 +120,7 @@ impl Sweep {
             name: scenario.name.clone(),
             about: scenario.about.clone(),
             result: results::result(scenario, tally),
-            class,
+            findings,
             verdicts: [tally.ok, tally.violated, tally.unknown],
             reach,
             claims: if tally.settled() { Claims::default() } else { tally.claims(scenario) },
@@ -164,17 +161,9 @@ impl Sweep {
     }
 }
 
-/// Whether a sweep that was as expected has checked all that its scenario asks for. Only then may a page show it in green.
-pub(crate) fn is_complete(scenario: &Scenario, tally: &Tally) -> bool {
-    // A search ends when it finds its bug, perhaps before the other checks have had a case.
-    (tally.settled() || !tally.claims(scenario).lacks_evidence())
-        && beyond_promise(&tally.totals).is_empty()
-        && (scenario.alerts.is_none() || tally.alerts_checked > 0)
-}
-
 impl Table {
     /// Whether a cell says that something was not tested.
-    fn is_warning(cell: &str) -> bool {
+    fn is_idle(cell: &str) -> bool {
         ["NEVER ", "NOT ", "judged nothing", "no effect"].iter().any(|start| cell.starts_with(start))
     }
 }

@@ -57,8 +57,8 @@ impl Reached {
 
     /// A sentence for each point that cannot fire, and one about runs that are not counted.
     #[must_use]
-    pub fn warnings(&self) -> Vec<String> {
-        let warning =
+    pub fn advice(&self) -> Vec<String> {
+        let unlisted =
             |point| format!("the point `{point}` never fires, because `buggify_points` does not list it");
         let uncounted = (self.uncounted_runs > 0 && !self.is_empty()).then(|| {
             format!(
@@ -66,7 +66,7 @@ impl Reached {
                 self.uncounted_runs
             )
         });
-        self.unlisted_points.iter().map(warning).chain(uncounted).collect()
+        self.unlisted_points.iter().map(unlisted).chain(uncounted).collect()
     }
 
     /// A table with a row for each condition and point, the rarest first.

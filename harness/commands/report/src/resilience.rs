@@ -8,6 +8,8 @@ mod map;
 mod markdown;
 mod text;
 
+use crate::findings::{Finding, Findings};
+use stormglass_core::finding::{Class, Sign};
 use stormglass_core::time::Duration;
 pub use stormglass_explore::resilience::Resilience;
 use stormglass_explore::resilience::{Experiment, ExperimentKind, Measured, ServiceFault, TestResult};
@@ -26,6 +28,8 @@ pub struct Surveyed<'r> {
     pub resilience: &'r Resilience,
     /// The command that replays a run, without `--seed`.
     pub replay: String,
+    /// The findings of all runs of the stack.
+    pub findings: Findings,
 }
 
 /// A service with its cells.
@@ -43,25 +47,26 @@ struct Cell<'r> {
 }
 
 impl<'r> Surveyed<'r> {
-    /// The services that have cells. Single points of failure are first, and among them those that take most away.
-    fn rows(&self) -> Vec<Row<'r>> {
-        let row = |(service, containers): &'r (String, usize)| {
-            let cell = |experiment: &'r Experiment| match &experiment.kind {
-                ExperimentKind::Cell(own, fault) if own == service => {
-                    Some(Cell { fault: *fault, experiment })
-                }
-                _ => None,
-            };
-            Row {
-                service,
-                containers: *containers,
-                cells: self.resilience.experiments.iter().filter_map(cell).collect(),
-            }
+    /// `findings` are those of the sweep, to which it adds its own.
+    #[must_use]
+    pub fn new(
+        name: &'r str,
+        resilience: &'r Resilience,
+        replay: String,
+        findings: Findings,
+    ) -> Surveyed<'r> {
+        let surveyed = Surveyed { name, resilience, replay, findings };
+        let figure = |(text, it): (String, &Experiment)| Finding {
+            first_seed: Some(it.seed.0),
+            ..Finding::new(Class::Figure, Sign::Outage.name(), text)
         };
-        let mut rows =
-            Vec::from_iter(self.resilience.services.iter().map(row).filter(|it| !it.cells.is_empty()));
-        rows.sort_by_key(|row| std::cmp::Reverse((row.unavailable().len(), row.lost() > 0)));
-        rows
+        let gaps = resilience.gaps.iter().map(|text| Finding::new(Class::Advice, "not-measured", text));
+        let more = Vec::from_iter(surveyed.figures().into_iter().map(figure).chain(gaps));
+        Surveyed { findings: surveyed.findings.with(more), ..surveyed }
+    }
+
+    fn rows(&self) -> Vec<Row<'r>> {
+        rows(self.resilience)
     }
 
     /// A sentence for each single point of failure.
@@ -79,20 +84,16 @@ impl<'r> Surveyed<'r> {
         }
     }
 
-    fn warnings_with_seeds(&self) -> Vec<String> {
-        self.warnings().into_iter().map(|(text, it)| format!("{text} (seed {})", it.seed)).collect()
-    }
-
     /// What has happened only under a fault, each with the first experiment that has shown it.
-    fn warnings(&self) -> Vec<(String, &'r Experiment)> {
+    fn figures(&self) -> Vec<(String, &'r Experiment)> {
         let mut all: Vec<(String, &Experiment)> = Vec::new();
         for row in self.rows() {
-            all.extend(row.warnings());
+            all.extend(row.figures());
         }
         for experiment in &self.resilience.experiments {
-            for warning in &experiment.warnings {
-                if all.iter().all(|(known, _)| known != warning) {
-                    all.push((warning.clone(), experiment));
+            for text in &experiment.figures {
+                if all.iter().all(|(known, _)| known != text) {
+                    all.push((text.clone(), experiment));
                 }
             }
         }
@@ -149,26 +150,43 @@ impl<'r> Surveyed<'r> {
     pub(crate) fn replay_of(&self, experiment: &Experiment) -> String {
         crate::command_line::extended(&self.replay, &format!(" --seed {}", experiment.seed))
     }
+}
 
-    /// One line about a service, if the last experiment was its last cell.
-    #[must_use]
-    pub fn news(&self) -> Option<String> {
-        let ExperimentKind::Cell(service, fault) = &self.resilience.experiments.last()?.kind else {
-            return None;
+/// The services that have cells. Single points of failure are first, and among them those that take most away.
+fn rows<'r>(resilience: &'r Resilience) -> Vec<Row<'r>> {
+    let row = |(service, containers): &'r (String, usize)| {
+        let cell = |experiment: &'r Experiment| match &experiment.kind {
+            ExperimentKind::Cell(own, fault) if own == service => Some(Cell { fault: *fault, experiment }),
+            _ => None,
         };
-        let row = self
-            .rows()
-            .into_iter()
-            .find(|row| row.service == service)
-            .filter(|_| Some(fault) == ServiceFault::ALL.last())?;
-        let failed = row.measured().map(|it| it.failed).max().unwrap_or_default();
-        let mut text = row.as_single_point().unwrap_or_else(|| match failed {
-            0 => format!("`{service}`: no request fails"),
-            _ => format!("`{service}`: up to {} fail", requests(failed)),
-        });
-        text.extend((row.lost() > 0).then(|| format!("; it loses up to {} writes", row.lost())));
-        Some(text)
-    }
+        Row {
+            service,
+            containers: *containers,
+            cells: resilience.experiments.iter().filter_map(cell).collect(),
+        }
+    };
+    let mut rows = Vec::from_iter(resilience.services.iter().map(row).filter(|it| !it.cells.is_empty()));
+    rows.sort_by_key(|row| std::cmp::Reverse((row.unavailable().len(), row.lost() > 0)));
+    rows
+}
+
+/// One line about a service, if the last experiment was its last cell.
+#[must_use]
+pub fn news(resilience: &Resilience) -> Option<String> {
+    let ExperimentKind::Cell(service, fault) = &resilience.experiments.last()?.kind else {
+        return None;
+    };
+    let row = rows(resilience)
+        .into_iter()
+        .find(|row| row.service == service)
+        .filter(|_| Some(fault) == ServiceFault::ALL.last())?;
+    let failed = row.measured().map(|it| it.failed).max().unwrap_or_default();
+    let mut text = row.as_single_point().unwrap_or_else(|| match failed {
+        0 => format!("`{service}`: no request fails"),
+        _ => format!("`{service}`: up to {} fail", requests(failed)),
+    });
+    text.extend((row.lost() > 0).then(|| format!("; it loses up to {} writes", row.lost())));
+    Some(text)
 }
 
 impl<'r> Row<'r> {
@@ -202,7 +220,7 @@ impl<'r> Row<'r> {
         (!all.is_empty()).then(|| format!("{subject} is needed for {names}{more}"))
     }
 
-    fn warnings(&self) -> Vec<(String, &'r Experiment)> {
+    fn figures(&self) -> Vec<(String, &'r Experiment)> {
         let (service, mut all) = (self.service, Vec::new());
         let losing =
             Vec::from_iter(self.cells.iter().filter(|cell| cell.measured().is_some_and(|it| it.lost() > 0)));

@@ -199,7 +199,7 @@ impl Tally {
         claims::never_happened(self, of)
     }
 
-    /// The warning for a scenario with random outages, if no run had one.
+    /// The doubt about a scenario with random outages, if no run had one.
     #[doc(hidden)]
     pub fn without_outages(&self, scenario: &Scenario) -> Option<String> {
         claims::without_outages(self, scenario)

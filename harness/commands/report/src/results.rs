@@ -46,13 +46,9 @@ pub(crate) fn result(scenario: &Scenario, tally: &Tally) -> String {
                 tally.runs
             );
         }
-        let claims = tally.claims(scenario);
-        for words in ["NOT CHECKED", "NOT INJECTED", "OCCURRED"] {
-            let names =
-                Vec::from_iter(claims.omissions().filter(|it| it.word() == words).map(|it| &it.name[..]));
-            if !names.is_empty() {
-                result += &format!("; {words}: {}", names.join(", "));
-            }
+        let known = checked.known_shown();
+        if !known.is_empty() {
+            result += &format!("; accepted: {}", known.join(", "));
         }
     }
     result + &alerts
@@ -74,7 +70,10 @@ fn outcome(scenario: &Scenario, tally: &Tally) -> String {
         }
         Outcome::NotFound => "NOT FOUND".to_owned(),
         Outcome::Unknown if tally.unknown == 0 && tally.skipped == 0 => {
-            format!("UNDECIDED: {}", tally.missing(scenario).unwrap_or_default())
+            format!(
+                "UNDECIDED: {}",
+                tally.missing(scenario).unwrap_or_default().split("; ").next().unwrap_or_default()
+            )
         }
         Outcome::Unknown if tally.unknown == 0 => {
             format!("INTERRUPTED, {} seeds not run", tally.skipped)

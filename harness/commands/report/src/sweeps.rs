@@ -6,8 +6,10 @@ mod junit;
 mod lines;
 mod markdown;
 
+use crate::findings::{Finding, Findings};
 use crate::needs::beyond_promise;
 use crate::totals::BeyondGroup;
+use stormglass_core::finding::Class;
 use stormglass_core::random::Seed;
 use stormglass_core::verdict::Verdict;
 use stormglass_plan::scenario::Scenario;
@@ -24,8 +26,6 @@ pub use {lines::json_lines_with, markdown::markdown};
 
 use crate::result::{Outcome, Tally};
 
-const ALERTS_UNCHECKED: &str = "alerts NOT CHECKED";
-
 /// The result of the sweep of one scenario.
 #[derive(Clone, Debug)]
 pub struct ScenarioResult<'r> {
@@ -37,6 +37,8 @@ pub struct ScenarioResult<'r> {
     pub tally: &'r Tally,
     /// The outcome, compared with what the scenario expects.
     pub outcome: Outcome,
+    /// The verdict with its reasons.
+    pub findings: Findings,
     /// The first failure of each kind.
     pub failures: Vec<ReportedFailure<'r>>,
 }
@@ -66,13 +68,6 @@ impl ScenarioResult<'_> {
         self.scenario.alerts.is_some() && self.tally.alerts_checked == 0
     }
 
-    /// The name of each claim that a result of `ok` says nothing about, and a sentence that says why.
-    fn omissions(&self) -> Vec<(String, String)> {
-        let claims = self.tally.claims(self.scenario);
-        let omissions = claims.omissions().filter(|_| self.outcome == Outcome::Ok);
-        omissions.map(|claim| (claim.name.clone(), claim.sentence())).collect()
-    }
-
     /// The failures beyond the promise, each with its text and its command if the caller has supplied them among the failures.
     fn beyond(&self) -> Vec<(&BeyondGroup, Option<&ReportedFailure<'_>>)> {
         let page = |seed| self.failures.iter().find(|it| it.verdict.is_ok() && it.seed == seed);
@@ -94,29 +89,22 @@ impl ScenarioResult<'_> {
         })
     }
 
+    /// The findings that have no page of their own among the failures.
+    fn without_pages(&self) -> impl Iterator<Item = &Finding> {
+        let has_page = |it: &Finding| {
+            self.failures.iter().any(|page| {
+                Some(page.seed.0) == it.first_seed
+                    && (page.verdict.check() == it.check
+                        || page.verdict.is_ok() && it.class == Class::Accepted)
+            })
+        };
+        self.findings.iter().filter(move |it| !has_page(it))
+    }
+
     /// The failures that count.
     fn counted(&self) -> impl Iterator<Item = &ReportedFailure<'_>> {
         let beyond = beyond_promise(&self.tally.totals);
         self.failures.iter().filter(move |it| beyond.iter().all(|group| group.first.seed != it.seed))
-    }
-
-    /// The problem in one sentence, for results without a failure page.
-    fn problem(&self) -> String {
-        let runs = self.tally.runs;
-        match (&self.scenario.bug, self.outcome) {
-            (Some(bug), Outcome::NotFound) => {
-                format!("the planted bug {bug} was not found in {runs} seeds by a check that should find it")
-            }
-            (_, Outcome::NotFound) => format!("no violation in {runs} seeds, where one was expected"),
-            (_, Outcome::Unknown) if self.tally.unknown == 0 && self.tally.skipped == 0 => {
-                self.tally.missing(self.scenario).unwrap_or_default()
-            }
-            (_, Outcome::Unknown) if self.tally.unknown == 0 => {
-                format!("interrupted after {runs} seeds; {} were not run", self.tally.skipped)
-            }
-            (_, Outcome::Unknown) => format!("{} of {runs} seeds could not be decided", self.tally.unknown),
-            _ => format!("{} of {runs} seeds violated a check", self.tally.violated),
-        }
     }
 }
 
@@ -145,6 +133,7 @@ mod tests {
                 file,
                 tally,
                 outcome: Outcome::Violated,
+                findings: Findings::of(&scenarios[0], tally),
                 failures: vec![failure],
             },
             ScenarioResult {
@@ -152,6 +141,7 @@ mod tests {
                 file: None,
                 tally,
                 outcome: Outcome::Ok,
+                findings: Findings::of(&scenarios[1], tally),
                 failures: Vec::new(),
             },
         ]

@@ -5,6 +5,7 @@ use std::collections::BTreeMap;
 use serde::{Deserialize, Serialize};
 use stormglass_core::counts::Counts;
 use stormglass_core::evidence::{Evidence, Finding};
+use stormglass_core::finding::{Note, Showing};
 use stormglass_core::reach::Reachable;
 use stormglass_explore::Report;
 use stormglass_explore::report::SearchCounts;
@@ -23,6 +24,12 @@ pub struct Totals {
     /// What the runs have shown about the claims of the scenario.
     #[serde(with = "pairs")]
     pub evidence: BTreeMap<Evidence, Findings>,
+    /// What they have found beside the verdicts of checks.
+    #[serde(with = "pairs", default)]
+    pub notes: BTreeMap<Note, Seen>,
+    /// How many have tested alerting rules.
+    #[serde(default)]
+    pub alerts_checked: u64,
     /// For each condition and point, the number of runs that have reached it.
     #[serde(with = "pairs")]
     pub reached: BTreeMap<(Reachable, String), u64>,
@@ -60,6 +67,18 @@ pub struct Findings {
     pub first_seed: Option<u64>,
 }
 
+/// What the runs say about one note.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "kebab-case")]
+pub struct Seen {
+    /// How often they have recorded it.
+    pub cases: u64,
+    /// Whether one of them has what the note misses.
+    pub is_refuted: bool,
+    /// The smallest seed in which it has happened.
+    pub first_seed: Option<u64>,
+}
+
 /// The seeds of a sweep that fail in one way beyond the promise.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct BeyondGroup {
@@ -76,10 +95,29 @@ impl Totals {
     pub fn of(report: &Report) -> Totals {
         let group = |(kind, first): (String, BeyondPromise)| (kind, BeyondGroup { first, seeds: 1 });
         let beyond_promise = report.beyond_promise.iter().cloned().map(group).collect();
-        Totals { beyond_promise, search: report.search, ..Totals::of_counts(&report.counts) }
+        let (search, alerts_checked) = (report.search, report.alerts_checked.into());
+        let mut totals =
+            Totals { beyond_promise, search, alerts_checked, ..Totals::of_counts(&report.counts) };
+        for (note, showing) in &report.counts.notes {
+            let first_seed =
+                if let Showing::Seen(seed) = showing { seed.or(Some(report.seed.0)) } else { None };
+            totals.add_note(
+                note.clone(),
+                Seen { cases: 1, is_refuted: *showing == Showing::Refuted, first_seed },
+            );
+        }
+        totals
     }
 
-    /// The same for counts alone.
+    /// Adds what some runs say about a note.
+    pub fn add_note(&mut self, note: Note, seen: Seen) {
+        let own = self.notes.entry(note).or_default();
+        own.cases += seen.cases;
+        own.is_refuted |= seen.is_refuted;
+        own.first_seed = own.first_seed.into_iter().chain(seen.first_seed).min();
+    }
+
+    /// The same for counts alone, without their notes.
     #[must_use]
     pub fn of_counts(counts: &Counts) -> Totals {
         let mut totals = Totals { has_block: counts.has_block, ..Totals::default() };
@@ -113,12 +151,24 @@ impl Totals {
 
     /// Adds the totals of other runs.
     pub fn merge(&mut self, other: Totals) {
-        let Totals { cases, evidence, reached, code, beyond_promise, search, has_block } = other;
+        let Totals {
+            cases,
+            evidence,
+            notes,
+            alerts_checked,
+            reached,
+            code,
+            beyond_promise,
+            search,
+            has_block,
+        } = other;
         cases.into_iter().for_each(|(key, it)| self.cases.entry(key).or_default().merge(it));
         evidence.into_iter().for_each(|(key, it)| self.evidence.entry(key).or_default().merge(it));
         reached.into_iter().for_each(|(key, runs)| *self.reached.entry(key).or_default() += runs);
         code.into_iter().for_each(|(key, it)| self.code.entry(key).or_default().merge(&it));
         beyond_promise.into_iter().for_each(|(kind, group)| self.add_beyond(kind, group));
+        notes.into_iter().for_each(|(note, seen)| self.add_note(note, seen));
+        self.alerts_checked += alerts_checked;
         self.search.add(search);
         self.has_block |= has_block;
     }
@@ -132,8 +182,12 @@ impl Totals {
         }
     }
 
-    /// Removes their messages, for the same reason.
+    /// Removes their messages and the quotes of notes, for the same reason.
     pub fn withhold_messages(&mut self) {
+        for (note, seen) in std::mem::take(&mut self.notes) {
+            let quote = if note.quote.is_empty() { "" } else { "a replay shows it" };
+            self.add_note(note.quoting(quote), seen);
+        }
         for group in self.beyond_promise.values_mut() {
             "a replay shows the failure".clone_into(&mut group.first.message);
         }

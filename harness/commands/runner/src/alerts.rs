@@ -11,7 +11,7 @@
 //! # Names of alerts
 //!
 //! In `fires`, `resolves` and `quiet`, an alert that no rule can produce is an error: an unknown name, a misspelled `severity="pgae"`, or a label that an aggregation
-//! removes. A value that the series of the run lack, or one wrong alternative in `a|b`, causes a warning. A label from a template may have any value.
+//! removes. A value that the series of the run lack, or one wrong alternative in `a|b`, is reported as advice. A label from a template may have any value.
 //! A rule that loses the label in `instance="$instance"` violates the check instead.
 //!
 //! # Files of rules
@@ -30,7 +30,7 @@
 //!
 //! # Alerts that always fire
 //!
-//! An alert that reads no series of the system may fire at any time, and a warning names it. Examples are a `Watchdog` with `expr: vector(1)`, and
+//! An alert that reads no series of the system may fire at any time, and the report names it. Examples are a `Watchdog` with `expr: vector(1)`, and
 //! `absent(up{job="apiserver"})`. Declare any other alert that is meant to fire without a fault with an annotation:
 //!
 //! ```yaml
@@ -64,27 +64,26 @@
 //! `up` and the labels `job` (the system) and `instance`; with a topology also `region` and `zone`. While a node is down or paused, `up` is 0 and its other
 //! series are stale. After a restart, counters in memory begin at zero. `System::metric_help` gives a metric its description in `list metrics`.
 //!
-//! If rules select a series that neither nodes nor clients expose in a tested seed, a warning and the failure page name the selector. A regular expression counts as
+//! If rules select a series that neither nodes nor clients expose in a tested seed, the report and the failure page name the selector. A regular expression counts as
 //! matching, unless it is a list such as `a|b`.
 //!
 //! The scraper is outside of the simulated network: it reaches both sides of a partition. Alertmanager is not simulated.
 //!
 //! # Without promtool
 //!
-//! Alerts that were not checked never count as passed. All other checks still run.
+//! Alerts that were not checked never count as passed.
 //!
 //! | where | unchecked alerts |
 //! |---|---|
 //! | the tour | One line says that they were left out. |
-//! | `run`, `fleet report` | The totals say NOT CHECKED instead of "everything as expected". The exit code is that of the other checks, or 3 if there are none. |
-//! | `--format json` | The scenario has `"not-checked": ["alerts"]`. |
-//! | `--format junit`, `--format github` | They are a skipped test `NAME::alerts`, or a warning. |
-//! | `cargo test`, nextest | They are an ignored test `NAME::alerts`. `testing::check` cannot ignore its test, so it fails. |
+//! | `run`, `compare`, `hunt`, `fleet report` | They exit with 2. A shipped scenario runs, and its alerts are an accepted finding. |
+//! | `--format json` | Such a scenario has `"not-checked": ["alerts"]`. |
+//! | `cargo test`, nextest | They are a failing test `NAME::alerts`, and `testing::check` fails. |
 //! | `alerts` | The command exits with 3. |
 //!
-//! In CI, set `STORMGLASS_PROMTOOL=promtool`, or the path of the program: a missing program is then an error.
+//! `STORMGLASS_PROMTOOL` names another program. With this variable, a missing one is an error for shipped scenarios too.
 //!
-//! `fleet` and engines other than the kernel do not check alerts, and report that in the same way. A failure of alerts is not minimized.
+//! `fleet report` tests the alerts of the first seed. Engines other than the kernel test none, and report that. A failure of alerts is not minimized.
 
 mod selector;
 mod yaml;

@@ -113,8 +113,11 @@ impl Keeping<'_> {
             ),
         };
         // The file comes first, because the output may be closed early.
-        let summary =
-            Exact { kept, origin, text, digest: Some(digest) }.save_with_forms(self.minimizer, &file)?;
+        let summary = Exact { kept, origin, text, digest: Some(digest) }.save_with_forms(
+            self.minimizer,
+            &file,
+            run.file.is_some(),
+        )?;
         print(out, &page)?;
 
         summary.print(&format!(" kept     {}: tests run it first, and {expected}", file.display()), out)
@@ -200,10 +203,7 @@ impl Keeping<'_> {
         };
         let file = self.folder.join(format!("{name}.toml"));
         match Source::open(&file) {
-            Ok(old) if !old.text.starts_with(title) => Err(UsageError::new(format!(
-                "`{}` contains another failure; choose another name with --name, or delete the file",
-                file.display()
-            ))),
+            Ok(old) if !old.text.starts_with(title) => Err(forms::contains_another(&file)),
             _ => Ok(file),
         }
     }

@@ -46,17 +46,17 @@ fn plans_under(folder: &Path, files: &mut Vec<PathBuf>) -> std::io::Result<()> {
     Ok(())
 }
 
-/// A warning for each check that excused all cases of a kept plan, which happens if the recovery time now outlasts the plan. A plan runs
+/// A sentence for each check that excused all cases of a kept plan, which happens if the recovery time now outlasts the plan. A plan runs
 /// only the check that failed, so a dead system gets one too. So does a fault that the code no longer meets, such as a crash at a renamed point.
 pub(crate) fn unchecked(report: &Report) -> Vec<String> {
     let checked = Checked::in_run(report);
     let (idle, excused) = (checked.idle(), checked.all_excused());
     let is_dead = report.invoked > 0 && report.succeeded == 0 && !idle.is_empty();
     let dead =
-        is_dead.then(|| format!("{} was NOT CHECKED: no operation of this plan succeeded", idle.join(", ")));
+        is_dead.then(|| format!("{} was not tested:  no operation of this plan succeeded", idle.join(", ")));
     let unchecked = excused.iter().filter(|check| idle.contains(check));
     unchecked
-        .map(|check| format!("{check} was NOT CHECKED: it excused all cases of this plan"))
+        .map(|check| format!("{check} was not tested:  it excused all cases of this plan"))
         .chain(dead)
         .chain(Tally::of_faults(report).never_happened("plan"))
         .collect()

@@ -9,6 +9,7 @@ pub mod files;
 pub mod seeds;
 pub mod stop;
 pub mod progress;
+pub mod surveying;
 pub mod sweeping;
 pub mod watchdog;
 

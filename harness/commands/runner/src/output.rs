@@ -28,10 +28,10 @@ pub fn notice(text: &str) {
     let _ = writeln!(Output::new(out), "{text}");
 }
 
-/// Prints warnings about a file or a scenario to standard error.
-pub fn warn_about(name: &str, warnings: &[String]) {
-    for warning in warnings {
-        notice(&format!("warning: {name}: {warning}"));
+/// Prints advice about a file or a scenario to standard error.
+pub fn advise(name: &str, advice: &[String]) {
+    for text in advice {
+        notice(&format!("advice: {name}: {text}"));
     }
 }
 

@@ -6,7 +6,8 @@ mod orphans;
 
 use std::fmt::Display;
 use std::path::{Path, PathBuf};
-use std::sync::{Mutex, Once, PoisonError};
+use std::sync::LazyLock;
+use std::sync::{Mutex, PoisonError};
 use std::thread;
 
 use stormglass_core::random::Seed;
@@ -67,10 +68,13 @@ pub fn scenario_name() -> String {
     format!("{target}/{}", test_name().as_deref().unwrap_or("main").replace("::", "/"))
 }
 
-/// Warns about the kept plans that no plain test runs, once in a process.
-pub fn warn_about_orphans() {
-    static ONCE: Once = Once::new();
-    ONCE.call_once(|| orphans::warnings().iter().for_each(|warning| notice(warning)));
+/// Looks for kept plans that no plain test runs, once in a process.
+///
+/// # Errors
+/// If there are any.
+pub fn reject_orphans() -> Result<(), String> {
+    static FOUND: LazyLock<Vec<String>> = LazyLock::new(orphans::all);
+    if FOUND.is_empty() { Ok(()) } else { Err(FOUND.join("\n")) }
 }
 
 /// The test harness names each thread after its test.
@@ -118,7 +122,7 @@ impl PlainTest {
             words.iter().any(|word| word == "--renew") && !words.iter().any(|word| plan_file::is_toml(word));
         if !renews_all && !words.iter().any(|word| word == "--help" || self.is_named_by(word)) {
             notice(&format!(
-                "warning: {TEST_ARGUMENTS} names neither `{}` nor a file with one of its plans, so its seeds run as usual",
+                "note: {TEST_ARGUMENTS} names neither `{}` nor a file with one of its plans, so its seeds run as usual",
                 self.scenario.name
             ));
             return None;
@@ -140,20 +144,15 @@ impl PlainTest {
             })
     }
 
-    /// Runs the kept plans of the scenario. The first call in a process also warns about plans that belong to no test.
+    /// Runs the kept plans of the scenario.
     ///
     /// # Errors
-    /// The page of the first one that has another result than it expects.
+    /// The page of the first one that has another result than it expects, or the plans that belong to no test.
     pub fn run_kept(&self) -> Result<(), String> {
-        warn_about_orphans();
-        if orphans::are_errors()?
-            && let Some(warning) = orphans::warnings().pop()
-        {
-            return Err(warning);
-        }
+        reject_orphans()?;
         let files = kept::plans_in(&self.kept).map_err(|error| error.to_string())?;
         let judge = |file| kept::judging::judge(self.console(), file, test_page, &|_| self.case());
-        files.iter().try_for_each(|file| judge(file)?.in_test(file).map(drop))
+        files.iter().try_for_each(|file| judge(file)?.in_test(file))
     }
 
     fn case(&self) -> Result<Case, UsageError> {

@@ -12,6 +12,7 @@ use stormglass_explore::traced;
 use stormglass_explore::{Registry, Report};
 use stormglass_plan::engine::Tracing;
 use stormglass_report::availability::availability_page;
+use stormglass_report::failure::doubts;
 use stormglass_report::failure::{Failure, failure_page};
 use stormglass_report::figures::{all_figures, figures_table};
 
@@ -22,7 +23,7 @@ use crate::kept::judging::beyond_exact_run;
 use crate::kept::opening::FindScenario;
 use crate::kept::{missing_violation, unchecked};
 use crate::minimizing::{MinimizedRun, Minimizer, shrink_options};
-use crate::output::{print, warn_about};
+use crate::output::{advise, print};
 use crate::single_run::{SingleRun, minimized_case};
 
 /// A run to show.
@@ -138,18 +139,18 @@ impl Shown<'_> {
                 ),
             )?;
         }
-        self.warn(&report);
+        self.advise(&report);
         let (conclusion, status) = self.conclusion(&report)?;
         conclusion.map_or(Ok(()), |text| print(out, &format!("\n{text}")))?;
         Ok(status)
     }
 
     /// Prints the remarks of the case, and what a saved plan that passes has left unchecked.
-    pub fn warn(&self, report: &Report) {
+    pub fn advise(&self, report: &Report) {
         let run = &self.run;
-        warn_about(&run.scenario.name, &run.case.remarks());
+        advise(&run.scenario.name, &run.case.remarks());
         if run.file.is_some() && report.verdict.is_ok() {
-            warn_about(&run.scenario.name, &unchecked(report));
+            advise(&run.scenario.name, &unchecked(report));
         }
     }
 
@@ -172,7 +173,7 @@ impl Shown<'_> {
             .filter(|_| run.file.is_some())
             .map(|missing| format!("NOT AS EXPECTED  {missing}"));
         let status = match report.verdict {
-            Verdict::Ok if unmet.is_none() => ExitStatus::Ok,
+            Verdict::Ok if unmet.is_none() && doubts(&run.scenario, report).is_empty() => ExitStatus::Ok,
             Verdict::Ok | Verdict::Unknown(_) => ExitStatus::Undecided,
             Verdict::Violated(_) => ExitStatus::Violated,
         };

@@ -13,7 +13,7 @@ use stormglass_plan::scenario::{Expect, Scenario};
 use crate::exit::UsageError;
 use crate::invocation::{Caller, extended, quoted};
 use crate::minimizing::check_to_minimize;
-use crate::output::warn_about;
+use crate::output::advise;
 use crate::{Console, files, progress};
 
 /// One seed of a scenario, or a saved plan.
@@ -54,7 +54,13 @@ impl SingleRun {
         let subject = console.registry.get(&head.system).expect("the header contains a known system");
         let recorded = KeptFile::read(source)?.and_then(|file| file.digest);
         let saved = subject.saved(source)?;
-        warn_about(name, saved.case.warnings());
+        if let Some(name) = saved.defaulted.first() {
+            return Err(UsageError::new(format!(
+                "`{}` was saved with the variable {name}, which is missing now, so this would be another run; set it, to an empty text for its default",
+                source.file
+            )));
+        }
+        advise(name, saved.case.warnings());
         let checks = checks_of(source, &head.system);
         let scenario = Scenario { system: head.system, checks, ..Scenario::named(&head.scenario) }
             .about(format!("The plan saved in {name}."))

@@ -3,22 +3,29 @@
 use std::env::VarError;
 use std::ops::{ControlFlow, Range};
 
+use stormglass_core::finding::Note;
 use stormglass_core::random::Seed;
 use stormglass_core::verdict::Violation;
+use stormglass_explore::known_entry::Target;
 use stormglass_explore::shrink::Effort;
 use stormglass_explore::{Case, Registry, Report, Searching, Sweep, with_timeline};
 use stormglass_plan::problem::Problem;
 use stormglass_plan::scenario::{Expect, Scenario};
-use stormglass_report::claims::Claim;
+use stormglass_report::findings::Findings;
 use stormglass_report::needs::beyond_promise;
 use stormglass_report::result::{Outcome, Tally};
+use stormglass_report::totals::Seen;
 
 use crate::minimizing::announcement;
 use crate::output::{self, announce, notice};
 use crate::plain_test::{as_invalid, is_invalid};
 use crate::progress::SweepProgress;
 use crate::seeds::seeds;
+use crate::surveying::{Extent, Surveying};
 use crate::sweeping::{Sweeping, Until};
+
+/// A test shows this many findings that leave its verdict alone.
+const MOST_SHOWN: usize = 20;
 
 /// Adds checks to the case of a scenario.
 pub type Extend<'t> = &'t dyn Fn(Case, &Scenario) -> Case;
@@ -32,8 +39,10 @@ pub struct TestSweep<'t> {
     pub extend: Extend<'t>,
     /// The command that replays a seed of a scenario.
     pub replay: &'t dyn Fn(&Scenario, &Report) -> String,
-    /// It is called if all runs pass.
-    pub on_pass: fn(&Scenario, &Tally),
+    /// What the test knows about all runs together, once they have ended.
+    pub notes: &'t dyn Fn(&Tally) -> Vec<Note>,
+    /// Whether the scenario is built in Rust, and has no file.
+    pub is_built: bool,
 }
 
 /// A run with an unexpected result.
@@ -63,7 +72,21 @@ impl TestSweep<'_> {
     pub fn judge_first(&self, scenario: &Scenario, enough: u64) -> Result<Option<Found>, String> {
         effort()?;
         let range = seeds_to_run(scenario)?;
-        let tally = self.swept(scenario, range.clone(), enough)?;
+        let mut tally = self.swept(scenario, range.clone(), enough)?;
+        for note in (self.notes)(&tally) {
+            tally.totals.add_note(note, Seen::default());
+        }
+        let findings = match Target::of(&scenario.name, &scenario.system, &scenario.params) {
+            // The programs of a test in Rust belong to `Hosts`.
+            Target::Scenario if self.is_built => {
+                Findings::of(scenario, &tally).written_in(if scenario.params.contains_key("program") {
+                    Target::Test
+                } else {
+                    Target::Builder
+                })
+            }
+            _ => Findings::of(scenario, &tally),
+        };
         let found = |scenario: &Scenario, report: Option<&Report>, seeds: u64| {
             let report = report.expect("an outcome that is not ok has its report").clone();
             if report.verdict.violation().is_some() {
@@ -82,20 +105,24 @@ impl TestSweep<'_> {
             ));
         }
         match tally.outcome(scenario) {
-            Outcome::Ok => {
-                (self.on_pass)(scenario, &tally);
-                let mut warnings = tally.checked().warnings();
-                let claims = tally.claims(scenario);
-                let omissions = claims.omissions().map(Claim::sentence).filter(|it| !warnings.contains(it));
-                warnings.splice(..0, Vec::from_iter(omissions));
-                warn_about(scenario, &warnings);
+            Outcome::Ok | Outcome::Unknown if tally.first_unknown.is_none() => {
+                // One seed is a replay, which needs no evidence for the claims of a whole sweep.
+                let is_replay = variable("STORMGLASS_SEED")?.is_some();
+                if findings.iter().any(|it| it.is_reason() && (!is_replay || it.first_seed.is_some())) {
+                    return Err(findings.text(MOST_SHOWN));
+                }
+                // Unlike `eprintln!`, this is visible although the test passes.
+                for finding in findings.iter().filter(|it| it.check != "checks").take(MOST_SHOWN) {
+                    let word =
+                        if finding.is_reason() { "this run lacks evidence" } else { finding.class.word() };
+                    notice(&format!("{word}: {}: {}", scenario.name, finding.line()));
+                }
                 Ok(None)
             }
-            Outcome::Unknown if tally.first_unknown.is_none() => {
-                Err(format!("{}: {}", scenario.name, tally.missing(scenario).unwrap_or_default()))
-            }
             Outcome::Violated => found(scenario, tally.first_violation(), range.end - range.start),
-            Outcome::Unknown => found(scenario, tally.first_unknown.as_ref(), range.end - range.start),
+            Outcome::Ok | Outcome::Unknown => {
+                found(scenario, tally.first_unknown.as_ref(), range.end - range.start)
+            }
             Outcome::NotFound => Err(not_found(scenario, &tally)),
             Outcome::Found
                 if scenario.expect == Expect::Violated
@@ -143,9 +170,15 @@ impl TestSweep<'_> {
             progress.show(&scenario.name, tally);
             ControlFlow::Continue(())
         };
+        if let Some(extent) = Extent::beside_storms(scenario, &case, sweep.seeds.end - sweep.seeds.start)
+            .filter(|_| variable("STORMGLASS_SEED") == Ok(None))
+        {
+            let surveying = Surveying { name: &scenario.name, case: &case, extent, jobs: 1, stop: None };
+            surveying.run(&mut |_, report| tally.add(report, &scenario.expect)).map_err(wrong)?;
+        }
         let until = Until { found: true, violated: true, checked_after };
         Sweeping::new(scenario, &case, sweep, until).run(&mut tally, &mut show).map_err(wrong)?;
-        warn_about(scenario, &case.remarks());
+        advise(scenario, &case.remarks());
         Ok(tally)
     }
 }
@@ -165,8 +198,8 @@ fn not_found(scenario: &Scenario, tally: &Tally) -> String {
 }
 
 /// Unlike `eprintln!`, this is visible although the test passes.
-pub fn warn_about(scenario: &Scenario, warnings: &[String]) {
-    output::warn_about(&scenario.name, warnings);
+pub fn advise(scenario: &Scenario, advice: &[String]) {
+    output::advise(&scenario.name, advice);
 }
 
 /// The seeds to run, from the environment or the scenario.

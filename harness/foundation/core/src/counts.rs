@@ -2,6 +2,7 @@
 
 use crate::coverage::Coverage;
 use crate::evidence::Evidence;
+use crate::finding::{Note, Showing};
 use crate::reach::{Inside, Reachable};
 use crate::time::Time;
 
@@ -12,6 +13,8 @@ pub struct Counts {
     pub cases: Vec<(String, Coverage)>,
     /// What the run has shown about the claims of its scenario, each with its number of cases or its seed.
     pub evidence: Vec<(Evidence, u64)>,
+    /// What it has found beside the verdicts of checks.
+    pub notes: Vec<(Note, Showing)>,
     /// The conditions and `buggify` points, each with whether the run has reached it. Nodes and monitors may use the same name.
     pub reached: Vec<(Reachable, String, bool)>,
     /// What it has reached inside of real programs.
@@ -27,6 +30,7 @@ impl Counts {
     pub fn add(&mut self, other: &Counts) {
         self.cases.extend_from_slice(&other.cases);
         self.evidence.extend_from_slice(&other.evidence);
+        self.notes.extend_from_slice(&other.notes);
         self.reached.extend_from_slice(&other.reached);
         self.inside.merge(&other.inside);
         self.steps.extend_from_slice(&other.steps);

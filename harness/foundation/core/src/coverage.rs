@@ -65,6 +65,3 @@ impl Default for Coverage {
         Coverage::new("cases", 0, 0)
     }
 }
-
-/// The cases of a warning, whose text takes the place of the check. It is shown if some are excused, and none is judged.
-pub const WARNED: &str = "runs with this warning";

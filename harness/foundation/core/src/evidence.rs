@@ -7,6 +7,9 @@ use crate::counts::Counts;
 /// The claim that every client is served after the faults. Its cases are runs.
 pub const EACH_CLIENT: &str = "each client after the faults";
 
+/// The name of a condition ends with this if a program has declared an `always`, which some run must evaluate.
+pub const IS_EVALUATED: &str = " is evaluated";
+
 /// What a claim is about. Reports list claims in this order.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]

@@ -147,6 +147,7 @@ pub mod monitor;
 pub mod verdict;
 pub mod coverage;
 pub mod evidence;
+pub mod finding;
 pub mod counts;
 pub mod reach;
 pub mod real;

@@ -18,7 +18,7 @@ use stormglass_plan::scenario::{Expect, KnownFailure, Scenario};
 use stormglass_plan::script;
 use stormglass_plan::workload::{Operations, Workload};
 use stormglass_runner::plain_test::scenario_name;
-use stormglass_runner::test_sweep::warn_about;
+use stormglass_runner::test_sweep::advise;
 use stormglass_sim::sim::{Round, Value};
 
 use super::script::virtual_time;
@@ -61,7 +61,7 @@ impl Hosts {
     }
 
     /// Adds a client. Its closure is called about ten times a second, before, during and after the faults, with the number of the round from 0. A round
-    /// begins after the last one has returned. It may return an error, as faults make it do, but the test fails unless rounds succeed again after the faults.
+    /// begins after the last one has returned. It may return an error, as faults make it do, but the test fails if no fault explains that.
     pub fn client(&mut self, mut closure: impl AsyncFnMut(u64) -> Result + 'static) {
         let mut rounds = 0;
         self.workload_clients(1, async move |_| {
@@ -279,9 +279,9 @@ impl<O: Value + Operations, R: Value> Hosts<O, R> {
                 Some(script::Script { limit: time_limit.map_or(usual.limit, virtual_time), ..usual });
         }
         if !has_rounds && checks.monitors.is_empty() && checks.judges.is_empty() {
-            warn_about(
+            advise(
                 &scenario,
-                &["the results of the workload are NOT CHECKED: add `Hosts::linearizable` or `Hosts::judge`"
+                &["nothing judges the results of the workload: add `Hosts::linearizable` or `Hosts::judge`"
                     .to_owned()],
             );
         }

@@ -7,7 +7,6 @@ use std::task::Poll;
 use std::{env, panic, process};
 
 use stormglass_core::history::Outcome;
-use stormglass_plan::script::TASKS_LEFT;
 use stormglass_sim::sim::Value;
 use tokio::runtime::Handle;
 use tokio::task::{LocalSet, yield_now};
@@ -41,7 +40,7 @@ pub(super) fn run(closures: Closures) -> ! {
         match local.run_until(body()).await {
             Ok(()) if is_script => {
                 if has_tasks(&mut local).await {
-                    tell(&["warn", TASKS_LEFT]);
+                    tell(&["tasks-left"]);
                 }
                 ask_now(&["return"]);
             }
@@ -50,7 +49,7 @@ pub(super) fn run(closures: Closures) -> ! {
             }
             Ok(()) => {
                 tell(&[
-                    "warn",
+                    "advise",
                     &format!(
                         "the closure of the {name} returned, so only its tasks still run; if that is meant, end it with `std::future::pending().await`"
                     ),

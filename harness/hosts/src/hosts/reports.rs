@@ -18,12 +18,12 @@ use super::test::is_inside;
 pub fn emit<E: Serialize + Debug + 'static>(event: E) {
     if is_inside() {
         let json = serde_json::to_string(&event).expect("an event must have a form in JSON");
-        let (kind, text) = (type_name::<E>().trim_start_matches('&'), format!("{event:?}"));
+        let (kind, text) = (without_pointers(type_name::<E>()), format!("{event:?}"));
         if json.contains("null")
             && text.split(|it: char| !it.is_alphanumeric()).any(|word| ["inf", "NaN"].contains(&word))
         {
             tell(&[
-                "warn",
+                "advise",
                 &format!(
                     "an event of the type `{kind}` has a number that is not finite, which arrives as `null`"
                 ),
@@ -31,6 +31,14 @@ pub fn emit<E: Serialize + Debug + 'static>(event: E) {
         }
         tell(&["emit", kind, &json, &text]);
     }
+}
+
+/// A pointer has the same JSON as its value, so monitors of the value get it.
+fn without_pointers(kind: &str) -> &str {
+    let inside = ["alloc::boxed::Box<", "alloc::sync::Arc<", "alloc::rc::Rc<"]
+        .iter()
+        .find_map(|it| kind.strip_prefix(it)?.strip_suffix('>'));
+    inside.or(kind.strip_prefix("&mut ")).or(kind.strip_prefix('&')).map_or(kind, without_pointers)
 }
 
 /// Gives this host a role until it stops. Storms aim at roles, and a [script](super::Script::role) can wait for them. Outside of a simulation, it does nothing.

@@ -13,4 +13,4 @@ mod known;
 mod mistakes;
 mod scripts;
 mod support;
-mod warnings;
+mod doubts;

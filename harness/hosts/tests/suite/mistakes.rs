@@ -177,6 +177,7 @@ fn the_code_before_the_closures_is_the_same_for_all() {
         assert_eq!(numbers, [0, 1, 2, 3, 4]);
         Ok(())
     });
+    sim.scenario(|it| it.accept("no-answer", "clients", "they only emit events"));
     sim.recovers_within(SECOND);
     sim.run();
 }

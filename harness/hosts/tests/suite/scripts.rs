@@ -83,7 +83,7 @@ fn a_script_follows_roles_and_lines() {
         assert_eq!(t.role_of("first"), Some(Role::LEADER));
         Ok(())
     });
-    sim.scenario(|it| it.seeds(1));
+    sim.scenario(|it| it.seeds(1).accept("idle-fault", "`isolate`", "the hosts send nothing"));
     sim.run();
 }
 

@@ -135,7 +135,9 @@ pub(crate) fn known(project: &Project) -> Result<Vec<Table>> {
     let entry = |item: &Node| {
         let field = |(key, value): &(Node, Node)| {
             let value: Toml = match key.name() {
-                "needs" => value.items()?.iter().map(Node::text).collect::<Result<Vec<_>>>()?.into(),
+                "needs" | "after" => {
+                    value.items()?.iter().map(Node::text).collect::<Result<Vec<_>>>()?.into()
+                }
                 _ => value.text()?.into(),
             };
             Ok((key.name().to_owned(), value))

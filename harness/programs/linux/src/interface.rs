@@ -330,6 +330,8 @@ pub enum Notice {
     /// A program has looked up a name that no host has, for the first time on this machine.
     #[doc(hidden)]
     UnknownName(String),
+    /// The same for each lookup, and not only for the first.
+    StillUnknown(String),
     /// A program has not reached this address, because no host had it, for the first time on this machine.
     #[doc(hidden)]
     Unreached(String),
@@ -477,4 +479,15 @@ pub struct Requirement {
     pub name: &'static str,
     /// If it is missing: the error, and the cure.
     pub missing: Option<(String, &'static str)>,
+}
+
+/// The threads that have begun or ended while their process went on.
+#[derive(Clone, Copy, Debug, Default)]
+pub struct ThreadCounts {
+    /// Those that have begun.
+    pub begun: u64,
+    /// Those that have ended.
+    pub ended: u64,
+    /// Those of the latter that were older than the first connection that a program has accepted.
+    pub ended_early: u64,
 }

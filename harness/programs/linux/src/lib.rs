@@ -48,7 +48,9 @@ pub use debugger::{Debuggee, Halt};
 #[doc(hidden)]
 pub use fs::{FileDetails, ImageDetails, SpecialFile, is_extended_attribute};
 pub use fs::{Listings, SharedFiles, Snapshot, is_visible, paths_on, save_files};
-pub use interface::{Command, Config, Exit, Failure, Host, Job, Limits, Notice, Requirement, Step, Stream};
+pub use interface::{
+    Command, Config, Exit, Failure, Host, Job, Limits, Notice, Requirement, Step, Stream, ThreadCounts,
+};
 pub use interface::{HostConfig, ImageFiles, Obstacle, User, Volume};
 pub use machine::Machine;
 #[doc(hidden)]

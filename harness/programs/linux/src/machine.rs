@@ -344,6 +344,7 @@ impl Machine {
         report.notices.extend(network.take_found_hosts().map(Notice::Found));
         for name in network.take_unknown_names() {
             report.hinder(Obstacle::UnknownName(name.clone()));
+            report.notices.push(Notice::StillUnknown(name.clone()));
             report.tell_once(name, Notice::UnknownName);
         }
         for address in network.take_unreached() {

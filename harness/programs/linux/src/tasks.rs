@@ -46,6 +46,8 @@ pub(crate) struct Tasks {
     /// How often a process has ended, stopped or continued.
     pub(crate) changes: u64,
     pub(crate) signals_sent: u64,
+    pub(crate) has_accepted: bool,
+    pub(crate) counts: crate::ThreadCounts,
     pub(crate) first: namespace::First,
     /// The last id that has been given out, less [`FIRST_ID`].
     ids: Id,
@@ -73,6 +75,8 @@ pub(crate) struct Thread {
     pub(crate) scheduling: Scheduling,
     /// The address of its `struct rseq`, or 0.
     pub(crate) sequences: u64,
+    /// Whether it is older than the first connection that a program has accepted.
+    pub(crate) is_early: bool,
 }
 
 /// What a thread has asked of the scheduler. It can read that again, but only the seed decides which thread runs.
@@ -184,6 +188,7 @@ impl Thread {
             polling: Polling::default(),
             scheduling: Scheduling::default(),
             sequences: 0,
+            is_early: true,
         }
     }
 }

@@ -33,6 +33,8 @@ pub struct Kind {
     pub programs: &'static [&'static str],
     /// Its usual port.
     pub port: u16,
+    /// For how many milliseconds before a crash it may lose writes. If that is `None`, it answers [`Task::AskLoss`].
+    pub may_lose: Option<u64>,
     /// The logins that the settings of a container suggest, the most likely first. There is at least one.
     pub logins: fn(&Container<'_>) -> Vec<Login>,
     /// The state of a new connection. The number makes its nonces differ from those of other connections.
@@ -87,6 +89,8 @@ pub enum Task {
     Write(u64),
     /// Reads all markers. There are none if their place is missing.
     ReadAll,
+    /// Asks for how many milliseconds before a crash its settings allow it to lose writes. The answer is one marker, or none if it promises nothing.
+    AskLoss,
 }
 
 /// How a task continues.

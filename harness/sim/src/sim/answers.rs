@@ -1,13 +1,12 @@
 //! Notices a dead server when its client times out on every call, which lets every round succeed.
 //!
-//! A watcher without news and a standby that waits for a lock see the same silence. So it is only a warning, unless the test requires answers.
+//! A watcher without news and a standby that waits for a lock see the same silence. A test with such a client turns this check off.
 
 use std::fmt;
-use std::sync::{Arc, Mutex, PoisonError};
 
 use stormglass_core::coverage::Coverage;
 use stormglass_core::prelude::*;
-use stormglass_core::sorted::{SortedMap, SortedSet};
+use stormglass_core::sorted::SortedMap;
 
 use super::dropouts::Dropouts;
 use super::events::Event;
@@ -41,7 +40,7 @@ impl fmt::Debug for Silence {
 /// The client's side of the check, by its own clock. Any message ends a silence, also a reply that comes too late for its call.
 pub(super) struct Listener {
     within: Duration,
-    last_heard: Option<Time>,
+    last_heard: Time,
     /// When it sent the first request that it has not reported, and how many there are.
     requests: Option<(Time, u32)>,
     has_given_up: bool,
@@ -49,14 +48,13 @@ pub(super) struct Listener {
 }
 
 impl Listener {
-    /// Without `last_heard`, a silence counts only after the first message.
-    pub(super) const fn new(within: Duration, last_heard: Option<Time>) -> Listener {
+    pub(super) const fn new(within: Duration, last_heard: Time) -> Listener {
         Listener { within, last_heard, requests: None, has_given_up: false, has_reported: false }
     }
 
     pub(super) fn hears(&mut self, now: Time) -> Option<Silence> {
         let report = self.has_reported.then_some(Silence::Ended);
-        *self = Listener::new(self.within, Some(now));
+        *self = Listener::new(self.within, now);
         report
     }
 
@@ -66,7 +64,7 @@ impl Listener {
 
     /// A client that waits without giving up is left to `recovers`.
     pub(super) fn sends_request(&mut self, now: Time) {
-        if self.has_given_up && self.last_heard.is_some_and(|heard| now.since(heard) > self.within) {
+        if self.has_given_up && now.since(self.last_heard) > self.within {
             self.requests.get_or_insert((now, 0)).1 += 1;
         }
     }
@@ -81,52 +79,31 @@ impl Listener {
         self.deadline().filter(|&deadline| now >= deadline)?;
         let (first, _) = self.requests.take()?;
         self.has_reported = true;
-        Some(Silence::Lasts { stretch: now.since(first), total: now.since(self.last_heard?) })
+        Some(Silence::Lasts { stretch: now.since(first), total: now.since(self.last_heard) })
     }
 }
 
-/// What a test does about clients whose runs end in silence.
+/// What a test expects of the answers to its clients.
 #[derive(Clone, Default)]
 pub(super) struct Answers {
+    /// Whether some client must wait for one.
     pub(super) are_required: bool,
-    /// Shared by all runs.
-    unanswered: Arc<Mutex<SortedSet<ClientId>>>,
-    pub(super) dropouts: Dropouts,
-}
 
-impl Answers {
-    pub(super) fn warnings(&self) -> Vec<String> {
-        let warning = |client| {
-            format!(
-                "in some runs, {client} gave up its calls and got no more answers after the faults: add `sim.require_answers()` to \
-                 see such a run fail, or `sim.scenario(|it| it.checks([\"-{CHECK}\"]))` if that is intended"
-            )
-        };
-        let unanswered = self.unanswered.lock().unwrap_or_else(PoisonError::into_inner);
-        let dropouts = self.dropouts.found().into_iter().filter(|(client, _)| !unanswered.contains(client));
-        let dropouts = dropouts.map(|(client, node)| {
-            format!(
-                "in some runs, {node} no longer answered {client} in time after the faults: wait for it without a timeout to see \
-                 such a run fail, or add `sim.scenario(|it| it.checks([\"-{CHECK}\"]))` if that is intended"
-            )
-        });
-        unanswered.iter().map(warning).chain(dropouts).collect()
-    }
+    pub(super) dropouts: Dropouts,
 }
 
 /// Finds runs in which a client gets no answer from the recovery deadline to the end.
 #[derive(Clone)]
 pub(super) struct KeepsAnswering {
     within: Duration,
-    answers: Answers,
     /// When the last stretch of each silent client began.
     silent: SortedMap<ClientId, Time>,
     coverage: Coverage,
 }
 
 impl KeepsAnswering {
-    pub(super) fn new(within: Duration, answers: Answers) -> KeepsAnswering {
-        KeepsAnswering { within, answers, silent: SortedMap::new(), coverage: Coverage::new("runs", 0, 0) }
+    pub(super) fn new(within: Duration) -> KeepsAnswering {
+        KeepsAnswering { within, silent: SortedMap::new(), coverage: Coverage::new("runs", 0, 0) }
     }
 }
 
@@ -158,24 +135,20 @@ impl<S: System<Event = Event>> Monitor<S> for KeepsAnswering {
         let promised = world.calm_since().map_or(Time::MAX, |calm| calm + self.within);
         // One lost reply can silence a slow server until the end of the run.
         let can_judge = at >= promised && !world.loses_messages();
-        if can_judge || self.answers.are_required {
-            self.coverage.count(can_judge);
-        }
-        if !can_judge {
+        if !self.coverage.count(can_judge) {
             return Verdict::Ok;
         }
         let mut silent =
             self.silent.iter().filter(|&(_, &since)| since >= promised).map(|(&client, _)| client);
-        if !self.answers.are_required {
-            self.answers.unanswered.lock().unwrap_or_else(PoisonError::into_inner).extend(silent);
-            return Verdict::Ok;
-        }
+
         let Some(client) = silent.next() else { return Verdict::Ok };
         let summary = format!(
             "{client} gives up its calls, and gets no answers, although no fault was active for more than {}",
             self.within
         );
-        let evidence = vec!["if answers are only slow, raise `sim.recovers_within`".to_owned()];
+        let evidence = vec![format!(
+            "if answers are only slow, raise `sim.recovers_within`; if silence is intended, add `sim.scenario(|it| it.checks([\"-{CHECK}\"]))`"
+        )];
         Violation { at: Some(at), evidence, ..Violation::new(CHECK, summary) }.into()
     }
 

@@ -14,15 +14,16 @@ use stormglass_plan::nemesis::{Nemesis, Profile};
 use stormglass_plan::scenario::{Expect, Phases, Scenario};
 use stormglass_plan::workload::{Operations, Workload};
 use stormglass_runner::plain_test::{as_invalid, scenario_name};
-use stormglass_runner::test_sweep::warn_about;
+use stormglass_runner::test_sweep::advise;
 use stormglass_subject::judge::Judge;
 
-use super::answers::{Answers, CHECK as KEEPS_ANSWERING};
+use super::answers::Answers;
+use super::doubts;
 use super::events::AssertingMonitor;
 use super::repeating::difference;
-use super::returns::Returns;
+use super::returns::Returned;
 use super::system::program;
-use super::{Context, Message, Round, Script, SimSystem, Value, exposure, script, slow_rounds};
+use super::{Context, Message, Round, Script, SimSystem, Value, script, slow_rounds};
 use crate::{Registry, SystemUnderTest, testing};
 
 type Edit = Box<dyn FnOnce(Scenario) -> Scenario>;
@@ -42,7 +43,7 @@ pub struct Sim<M: Message, O: Value = Round, R: Value = u64> {
     judges: Vec<Judge<O, R>>,
     edits: Vec<Edit>,
     time_limit: Option<Duration>,
-    returns: Returns,
+
     must_run: MustRun,
 }
 
@@ -66,8 +67,8 @@ impl<M: Message> Sim<M> {
         });
     }
 
-    /// Fails a run in which a client keeps asking, with calls or plain messages, and receives nothing after the faults. Without
-    /// this, the test only warns, because some clients expect silence.
+    /// A run fails if a client keeps asking, with calls or plain messages, and receives nothing after the faults. With this, the test also fails if no
+    /// client ever waits for an answer.
     pub const fn require_answers(&mut self) {
         self.system.answers.are_required = true;
     }
@@ -103,20 +104,21 @@ impl<M: Message, O: Value + Operations, R: Value> Sim<M, O, R> {
             judges: Vec::new(),
             edits: Vec::new(),
             time_limit: None,
-            returns: Returns::default(),
+
             must_run: MustRun,
         }
     }
 
-    /// Adds a node. After each crash its function begins again, with a fresh clone of what it has captured. The test warns if it returns.
+    /// Adds a node. After each crash its function begins again, with a fresh clone of what it has captured. The test fails if it returns, because the node
+    /// would then ignore all messages.
     pub fn node(
         &mut self,
         function: impl AsyncFnOnce(Context<M, O, R>) + Clone + Send + Sync + 'static,
     ) -> NodeId {
-        let (id, returns) = (NodeId(self.system.nodes.len() as u32 + 1), self.returns.clone());
+        let id = NodeId(self.system.nodes.len() as u32 + 1);
         self.system.nodes.push(program(async move |cx| {
-            function(cx).await;
-            returns.add(id);
+            function(cx.clone()).await;
+            cx.emit(Returned);
         }));
         Arc::make_mut(&mut self.system.conditions).add(id.into());
         id
@@ -246,7 +248,7 @@ impl<M: Message, O: Value + Operations, R: Value> Sim<M, O, R> {
     #[track_caller]
     pub fn run(self) {
         let scenario = self.default_scenario();
-        let Sim { mut system, judges, edits, time_limit, returns, must_run, .. } = self;
+        let Sim { mut system, judges, edits, time_limit, must_run, .. } = self;
         std::mem::forget(must_run);
         let scenario = edits.into_iter().fold(scenario, |scenario, edit| edit(scenario)).keeping_rate();
         let has_script = system.script.is_some();
@@ -269,13 +271,13 @@ impl<M: Message, O: Value + Operations, R: Value> Sim<M, O, R> {
             "the test judges a history, but has no clients"
         );
         if system.monitors.is_empty() && system.clients.is_empty() && !has_script {
-            let warning = "without a client or a monitor, a node that never reaches its assertions passes";
-            warn_about(&scenario, &[warning.to_owned()]);
+            let advice = "without a client or a monitor, a node that never reaches its assertions passes";
+            advise(&scenario, &[advice.to_owned()]);
         }
         if system.monitors.is_empty() && judges.is_empty() && !system.has_rounds() {
-            let warning =
-                "the results of the workload are NOT CHECKED: add `Sim::linearizable` or `Sim::judge`";
-            warn_about(&scenario, &[warning.to_owned()]);
+            let advice =
+                "nothing judges the results of the workload: add `Sim::linearizable` or `Sim::judge`";
+            advise(&scenario, &[advice.to_owned()]);
         }
         let tested = judges
             .into_iter()
@@ -288,8 +290,10 @@ impl<M: Message, O: Value + Operations, R: Value> Sim<M, O, R> {
             is_stuck
                 .then(|| slow_rounds::advice(&registry, &scenario, report.seed, system.recovers_within))?
         };
-        let outcome = testing::outcome(&registry, scenario.clone(), &advice);
-        warn_about(&scenario, returns.warning().as_slice());
+        let outcome = testing::outcome(&registry, scenario.clone(), &advice, &|tally| {
+            doubts::of(&system, &scenario, tally)
+        });
+
         // State that outlives runs may also be the cause of a failure. The replay of a failure has been told so before.
         if system.allowed.is_empty()
             && !(outcome.is_err() && testing::executes_command())
@@ -307,14 +311,7 @@ impl<M: Message, O: Value + Operations, R: Value> Sim<M, O, R> {
         if testing::executes_command() {
             return;
         }
-        let is_off = |check: &String| check.strip_prefix('-') == Some(KEEPS_ANSWERING);
-        if !scenario.checks.iter().flatten().any(is_off) {
-            warn_about(&scenario, &system.answers.warnings());
-        }
-        for monitor in system.monitors.iter().filter(|_| system.clients.is_empty() && !has_script) {
-            warn_about(&scenario, monitor.standstill.warning(monitor.name).as_slice());
-        }
-        warn_about(&scenario, exposure::warning(&system.exposures).filter(|_| !has_script).as_slice());
+
         if let Some(idleness) = system.monitors.iter().find_map(AssertingMonitor::idleness) {
             assert!(testing::is_debugging() || !scenario.expect.is_ok(), "{idleness}");
         }

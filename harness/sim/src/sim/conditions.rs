@@ -1,10 +1,13 @@
-//! The conditions of each member. A test warns if no run reaches one, because the assertions behind it never ran.
+//! The conditions of each member. A test is undecided if no run reaches one, because the assertions behind it never ran.
 
 use stormglass_core::id::Address;
 use stormglass_core::sorted::SortedMap;
 
 /// Counts if the test requires answers.
 pub(super) const AWAITS_ANSWER: &str = "a client waits for an answer";
+
+/// What stands between a node and its caller in the name of a condition.
+pub(super) const ANSWERS: &str = " answers a call of ";
 
 /// Names of conditions are static, so each test leaks these short texts.
 #[derive(Clone, Default)]
@@ -21,9 +24,13 @@ impl Conditions {
         self.answers.insert((member, None), format!("{member} answers a call{caller}").leak());
         let pairs = self.receives.keys().flat_map(|&other| [(member, other), (other, member)]);
         for (called, client) in pairs.filter(|&(called, caller)| counts_alone(called, caller)) {
-            self.answers
-                .insert((called, Some(client)), format!("{called} answers a call of {client}").leak());
+            self.answers.insert((called, Some(client)), format!("{called}{ANSWERS}{client}").leak());
         }
+    }
+
+    /// Whether a condition is one of these, and not one of the test.
+    pub(super) fn has(&self, name: &str) -> bool {
+        name == AWAITS_ANSWER || self.receives.values().chain(self.answers.values()).any(|&it| it == name)
     }
 
     /// Whether it is a node or a client, and not the script.

@@ -35,8 +35,8 @@ pub struct Context<M: Message, O: Value = Round, R: Value = u64> {
     is_script: bool,
     nodes: Rc<[NodeId]>,
     conditions: Arc<Conditions>,
-    /// Whether this is a client whose test requires answers. Its plain messages then count as requests too.
-    requires_answers: bool,
+    /// Whether this is a client with rounds, whose plain messages count as requests too.
+    is_listening: bool,
     /// Only clients with rounds have one.
     exposure: Option<Rc<Counter>>,
     inbox: Rc<RefCell<Inbox<M>>>,
@@ -64,9 +64,8 @@ impl<M: Message, O: Value, R: Value> Context<M, O, R> {
     ) -> Self {
         let is_listening =
             system.has_rounds() && me.client().is_some_and(|id| (id.0 as usize) < system.clients.len());
-        let requires_answers = is_listening && system.answers.are_required;
-        let listener = is_listening
-            .then(|| Listener::new(system.recovers_within, requires_answers.then_some(Time::ZERO)));
+
+        let listener = is_listening.then(|| Listener::new(system.recovers_within, Time::ZERO));
         let all_runs = me.client().filter(|_| is_listening).map(|id| system.exposures[id.0 as usize].clone());
         let watch = |client| {
             Watch::new(system.answers.dropouts.clone(), client, system.warm_up, system.recovers_within)
@@ -86,7 +85,7 @@ impl<M: Message, O: Value, R: Value> Context<M, O, R> {
             is_script: !system.conditions.knows(me),
             nodes: nodes.into(),
             conditions: system.conditions.clone(),
-            requires_answers,
+            is_listening,
             exposure: all_runs.map(|all_runs| Rc::new(Counter::new(all_runs, system.warm_up))),
             inbox: Rc::new(RefCell::new(inbox)),
         }
@@ -116,7 +115,7 @@ impl<M: Message, O: Value, R: Value> Context<M, O, R> {
             self.sometimes(self.conditions.receives(to), false);
         }
         self.note_network_use();
-        if self.requires_answers {
+        if self.is_listening {
             self.note_request();
         }
         self.inbox.borrow_mut().watch.iter_mut().for_each(|watch| watch.asked(to));
@@ -171,7 +170,7 @@ impl<M: Message, O: Value, R: Value> Context<M, O, R> {
             self.sometimes(self.conditions.receives(self.me), message.is_some());
         }
         self.note_waiting();
-        if self.requires_answers && message.is_none() {
+        if self.is_listening && message.is_none() {
             self.take(|inbox| inbox.listener.as_mut().map(Listener::gives_up));
         }
         message
@@ -232,7 +231,7 @@ impl<M: Message, O: Value, R: Value> Context<M, O, R> {
 
     fn note_waiting(&self) {
         self.note_network_use();
-        if self.requires_answers {
+        if self.is_listening {
             self.sometimes(AWAITS_ANSWER, true);
         }
     }
@@ -298,7 +297,7 @@ impl<M> Drop for OpenCall<'_, M> {
         inbox.calls.remove(&self.id);
         if let Some(listener) = inbox.listener.as_mut().filter(|_| !self.is_answered) {
             listener.gives_up();
-            inbox.watch.iter_mut().for_each(|watch| watch.asked(self.to));
+            inbox.watch.iter_mut().for_each(|watch| watch.gave_up(self.to));
         }
     }
 }

@@ -5,6 +5,7 @@
 
 use std::sync::{Arc, Mutex, PoisonError};
 
+use stormglass_core::finding::{Note, Sign};
 use stormglass_core::prelude::*;
 use stormglass_core::sorted::{SortedMap, SortedSet};
 
@@ -16,14 +17,22 @@ const FEW: usize = 3;
 pub(super) struct Dropouts(Arc<Mutex<SortedSet<(ClientId, NodeId)>>>);
 
 impl Dropouts {
-    pub(super) fn found(&self) -> Vec<(ClientId, NodeId)> {
-        self.0.lock().unwrap_or_else(PoisonError::into_inner).iter().copied().collect()
+    pub(super) fn doubts(&self) -> Vec<Note> {
+        let note = |(client, node): &(ClientId, NodeId)| {
+            let text = format!(
+                "in some runs, {node} no longer answered {client} in time after the faults; wait for it without a timeout to see such a run fail"
+            );
+            Sign::Dropout.note(format!("{node} to {client}"), text)
+        };
+        self.0.lock().unwrap_or_else(PoisonError::into_inner).iter().map(note).collect()
     }
 }
 
 #[derive(Default)]
 struct Peer {
     answered_before_faults: bool,
+    /// Whether the client has given up a call even then, because it has a short timeout or races several nodes.
+    was_late_before_faults: bool,
     last_answer: Option<Time>,
     /// The latest requests since then.
     unanswered: [Option<Time>; FEW],
@@ -45,7 +54,14 @@ impl Watch {
         Watch { all_runs, client, warm_up, within, now: Time::ZERO, peers: SortedMap::new() }
     }
 
-    /// The client has sent a plain message, or given up a call.
+    /// The client has given up a call.
+    pub(super) fn gave_up(&mut self, node: Address) {
+        self.asked(node);
+        let peer = node.node().and_then(|node| self.peers.get_mut(&node));
+        peer.into_iter().for_each(|it| it.was_late_before_faults |= self.now <= self.warm_up);
+    }
+
+    /// It has sent a plain message.
     pub(super) fn asked(&mut self, node: Address) {
         let Some(peer) = node.node().map(|node| self.peers.entry(node).or_default()) else { return };
         peer.unanswered.rotate_left(1);
@@ -56,7 +72,8 @@ impl Watch {
     pub(super) fn answered(&mut self, node: Address) {
         let Some(peer) = node.node().map(|node| self.peers.entry(node).or_default()) else { return };
         let answered_before_faults = peer.answered_before_faults || self.now <= self.warm_up;
-        *peer = Peer { answered_before_faults, last_answer: Some(self.now), unanswered: [None; FEW] };
+        *peer =
+            Peer { answered_before_faults, last_answer: Some(self.now), unanswered: [None; FEW], ..*peer };
     }
 }
 
@@ -69,6 +86,7 @@ impl Drop for Watch {
         }
         let is_gone = |peer: &Peer| {
             peer.answered_before_faults
+                && !peer.was_late_before_faults
                 && peer.last_answer < Some(calm)
                 && peer.unanswered[0] >= Some(recovered)
         };

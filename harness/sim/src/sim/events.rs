@@ -70,7 +70,13 @@ impl AssertingMonitor {
         mut assert: impl FnMut(Address, &E) + Clone + Send + Sync + 'static,
     ) -> AssertingMonitor {
         let assertion = Box::new(move |from, event: &dyn Any| {
-            event.downcast_ref().map(|event| assert(from, event)).is_some()
+            let boxed = || {
+                event
+                    .downcast_ref::<Box<E>>()
+                    .map(Box::as_ref)
+                    .or_else(|| event.downcast_ref::<Arc<E>>().map(Arc::as_ref))
+            };
+            event.downcast_ref().or_else(boxed).map(|event| assert(from, event)).is_some()
         });
         AssertingMonitor {
             name,

@@ -4,6 +4,7 @@ use std::cell::Cell;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering};
 
+use stormglass_core::finding::{Note, Sign};
 use stormglass_core::time::Time;
 
 /// In how many runs one client has used the network: at all, and after the warm-up.
@@ -37,8 +38,8 @@ impl Counter {
 }
 
 /// Rounds begin at random times, so even a short script outlasts the warm-up in a few runs.
-pub(super) fn warning(clients: &[Arc<Exposure>]) -> Option<String> {
+pub(super) fn doubt(clients: &[Arc<Exposure>]) -> Option<Note> {
     let active = clients.iter().map(|it| it.active.load(Ordering::Relaxed)).max()?;
     let exposed = clients.iter().map(|it| it.exposed.load(Ordering::Relaxed)).max()?;
-    (exposed * 2 < active).then(|| "in most runs, the clients are done before the faults begin".to_owned())
+    (exposed * 2 < active).then(|| Sign::EarlyClients.note("clients", "in most runs, the clients are done before the faults begin; let them use the network in each round"))
 }

@@ -1,28 +1,44 @@
-//! Notices a node whose function has returned. It ignores all messages until its next crash, which other nodes may hide.
+//! Fails a run in which the function of a node returns. That node ignores all messages until its next crash, which other nodes may hide.
 
-use std::sync::{Arc, Mutex, PoisonError};
+use std::fmt;
 
 use stormglass_core::id::NodeId;
-use stormglass_core::sorted::SortedSet;
+use stormglass_core::monitor::{Monitor, View};
+use stormglass_core::system::System;
+use stormglass_core::time::Time;
+use stormglass_core::verdict::{Verdict, Violation, ViolationDetails};
 
-/// The nodes whose functions have returned in any run. Clones share them.
-#[derive(Clone, Default)]
-pub(super) struct Returns(Arc<Mutex<SortedSet<NodeId>>>);
+use super::events::Event;
 
-impl Returns {
-    pub(super) fn add(&self, node: NodeId) {
-        self.0.lock().unwrap_or_else(PoisonError::into_inner).insert(node);
+pub(super) const CHECK: &str = "keeps-running";
+
+/// The last event of a node.
+pub(super) struct Returned;
+
+impl fmt::Debug for Returned {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.write_str("returns")
+    }
+}
+
+#[derive(Clone)]
+pub(super) struct KeepsRunning;
+
+impl<S: System<Event = Event>> Monitor<S> for KeepsRunning {
+    fn name(&self) -> &'static str {
+        CHECK
     }
 
-    pub(super) fn warning(&self) -> Option<String> {
-        let nodes = self.0.lock().unwrap_or_else(PoisonError::into_inner);
-        let nodes: Vec<String> = nodes.iter().map(NodeId::to_string).collect();
-        (!nodes.is_empty()).then(|| {
-            format!(
-                "the function of {} returned, and such a node ignores all messages until it crashes: panic there to see the run, or \
-                 end with `std::future::pending::<()>().await` if that is intended",
-                nodes.join(", ")
-            )
-        })
+    fn about(&self) -> &'static str {
+        "the function of a node does not return"
+    }
+
+    fn on_event(&mut self, at: Time, node: NodeId, event: &Event, _: &dyn View<S>) -> Verdict {
+        let Some(Returned) = event.downcast() else { return Verdict::Ok };
+        let summary =
+            format!("the function of {node} returns, so that node ignores all messages until it crashes");
+        let help = "if its work is done, end it with `std::future::pending::<()>().await`".to_owned();
+        let violation = Violation { at: Some(at), evidence: vec![help], ..Violation::new(CHECK, summary) };
+        ViolationDetails::of_rule("the function of a node returns", &[node]).attach(violation).into()
     }
 }

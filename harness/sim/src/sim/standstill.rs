@@ -6,6 +6,7 @@ use std::sync::Arc;
 use std::sync::atomic::AtomicU64;
 use std::sync::atomic::Ordering::Relaxed;
 
+use stormglass_core::finding::{Note, Sign};
 use stormglass_core::time::Time;
 
 /// Counts of runs.
@@ -39,14 +40,12 @@ impl Standstill {
         self.runs.stopped.fetch_add((self.is_steady && is_quiet).into(), Relaxed);
     }
 
-    pub(super) fn warning(&self, monitor: &str) -> Option<String> {
+    pub(super) fn doubt(&self, monitor: &str) -> Option<Note> {
         let [all, steady, stopped] =
             [&self.runs.all, &self.runs.steady, &self.runs.stopped].map(|count| count.load(Relaxed));
         (stopped > 0 && steady * 2 > all).then(|| {
-            format!(
-                "in some runs, the monitor `{monitor}` got events until the faults, and none at the end: the nodes may wait for \
-                 ever, which only a client can turn into a failure"
-            )
+            let text = format!("in some runs, the monitor `{monitor}` got events until the faults, and none at the end; the nodes may wait for ever, which a client would show");
+Sign::Standstill.note(monitor, text)
         })
     }
 }

@@ -18,6 +18,7 @@ use super::conditions::{AWAITS_ANSWER, Conditions};
 use super::envelope::Envelope;
 use super::events::{AssertingMonitor, Event};
 use super::exposure::Exposure;
+use super::returns;
 use super::script::{self, ScriptMonitor};
 use super::{Context, Message, Round};
 
@@ -76,8 +77,10 @@ impl<M: Message, O: Value, R: Value> System for SimSystem<M, O, R> {
     const COPIES: bool = false;
     const SLOW_EVENTS: bool = true;
     const SCRIPT: Option<fn(&mut dyn Any)> = Some(script::direct::<Self>);
-    const CHECK_FACTS: CheckFacts =
-        CheckFacts { assertions: Assertions::AllBut(&["linearizable", answers::CHECK]), ..CheckFacts::NONE };
+    const CHECK_FACTS: CheckFacts = CheckFacts {
+        assertions: Assertions::AllBut(&["linearizable", answers::CHECK, returns::CHECK]),
+        ..CheckFacts::NONE
+    };
     type Node = AsyncProcess<Self>;
     type Client = AsyncProcess<Self>;
     type Message = Envelope<M>;
@@ -117,11 +120,12 @@ impl<M: Message, O: Value, R: Value> System for SimSystem<M, O, R> {
     fn monitors(&self) -> Vec<Box<dyn Monitor<Self>>> {
         let mut monitors: Vec<Box<dyn Monitor<Self>>> =
             self.monitors.iter().map(|monitor| Box::new(monitor.clone()) as _).collect();
+        monitors.push(Box::new(returns::KeepsRunning));
         if self.script.is_some() {
             monitors.push(Box::new(ScriptMonitor::default()));
         }
         if self.has_rounds() && !self.clients.is_empty() {
-            monitors.push(Box::new(KeepsAnswering::new(self.recovers_within, self.answers.clone())));
+            monitors.push(Box::new(KeepsAnswering::new(self.recovers_within)));
         }
         monitors
     }

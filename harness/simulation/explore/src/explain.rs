@@ -9,7 +9,7 @@ mod cause;
 mod contrast;
 pub(crate) mod diagnosis;
 pub mod incident;
-mod known_entry;
+pub mod known_entry;
 pub mod minimized;
 mod promise;
 pub mod recording;

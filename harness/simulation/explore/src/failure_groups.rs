@@ -10,6 +10,7 @@ use stormglass_core::random::Seed;
 
 use crate::identity::{Identity, Signature};
 use crate::report::Report;
+use crate::survey::is_experiment;
 
 /// At most this many groups are kept.
 pub const MAX_GROUPS: usize = 1000;
@@ -45,6 +46,13 @@ impl FailureGroups {
         if let Some(index) = self.identities.iter().position(|known| *known == identity) {
             let group = &mut self.groups[index];
             group.seeds += 1;
+            // One entry of `known` then names each service whose experiment shows this failure.
+            let finding = |it: &Report| it.verdict.violation().and_then(|it| it.details.finding.clone());
+            if is_experiment(report.seed) && finding(&group.first) == finding(report) {
+                let new =
+                    Vec::from_iter(report.hit.iter().filter(|it| !group.first.hit.contains(it)).cloned());
+                group.first.hit.extend(new);
+            }
             if group.more.len() < MORE_SEEDS {
                 group.more.push(report.seed);
             }

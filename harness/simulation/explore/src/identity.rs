@@ -7,6 +7,7 @@ use std::fmt;
 
 use serde::{Deserialize, Serialize};
 use stormglass_core::id::NodeId;
+use stormglass_core::verdict::{Undecided, Verdict};
 use stormglass_core::verdict::{Violation, ViolationDetails};
 use stormglass_plan::diagnosis::Needs;
 use stormglass_plan::hazard::Hazard;
@@ -107,6 +108,16 @@ fn form(message: &str) -> String {
         skeleton(word) + &part[word.len()..]
     };
     skeleton(message).split_inclusive(is_separator).map(part).collect()
+}
+
+/// The identity of an undecided verdict for an entry of `known`: its reason without numbers and remedies. A run that has tested nothing has none.
+#[must_use]
+pub fn doubt_of(verdict: &Verdict) -> Option<String> {
+    let Verdict::Unknown(Undecided { check, reason }) = verdict else { return None };
+    let what = reason.split(['\n', ';']).next().unwrap_or_default();
+    let is_waivable = !["limits", "vacuity", "script", "kept-plan", "all-conditions", "unrecorded", "alerts"]
+        .contains(&&check[..]);
+    is_waivable.then(|| form(what))
 }
 
 /// The nodes that a violation is about.

@@ -107,7 +107,7 @@ impl Trial {
         let has_monitors = !self.system.facts().has_operating_system && evidence::has_monitors(&run);
         self.system.evaluate(plan, &mut run, &|name| self.is_enabled(name));
         let outline = run.history.outline();
-        saved::add_warnings(self, &mut run, &outline);
+        saved::add_doubts(self, &mut run, &outline);
         let mut verdicts = std::mem::take(&mut run.verdicts);
         if self.is_enabled(RECOVERS.name) {
             let judgement = recovers::judge(&*self.system, plan, &run, &outline);

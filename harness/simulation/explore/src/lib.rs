@@ -47,7 +47,7 @@ mod unreached_points;
 pub use explain::minimized::Minimized;
 pub use explain::recording::Recording;
 pub use explain::timeline::{LastSteps, milestones};
-pub use explain::{blame, incident, minimized, recording, shrink};
+pub use explain::{blame, incident, known_entry, minimized, recording, shrink};
 pub use failure_groups::FailureGroups;
 pub use judging::evidence;
 pub use judging::outside::is_refusal;

@@ -75,6 +75,8 @@ pub struct Report {
     pub expected_loss: Option<String>,
     /// How many faults affected at least one node or client.
     pub faults: usize,
+    /// The services and named hosts that they hit, unless these are all of them.
+    pub hit: Vec<String>,
     /// The timeline of the violation. Only for a traced run.
     pub timeline: Vec<Line>,
     /// The trace. Only for a traced run.
@@ -110,6 +112,7 @@ impl Report {
             alerts_checked: false,
             expected_loss: None,
             faults: 0,
+            hit: Vec::new(),
             timeline: Vec::new(),
             trace: None,
         }
@@ -128,13 +131,6 @@ pub struct Line {
     /// Whether it tells the beginning or the end of a fault.
     pub is_fault: bool,
 }
-
-/// The cases of a check that excuses single failures after the faults, because the system promises no time of recovery. Reports warn of these.
-#[doc(hidden)]
-pub const LATE_OPERATIONS: &str = "operations after the faults";
-
-#[doc(hidden)]
-pub use stormglass_subject::WARNED;
 
 /// The cases of a known failure, whose name takes the place of the check. The runs that show it count as excused.
 #[doc(hidden)]

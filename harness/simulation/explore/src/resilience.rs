@@ -19,6 +19,8 @@ pub struct Resilience {
     /// How long a service is away or slow, and the time between two requests.
     pub outage: Duration,
     pub interval: Duration,
+    /// How many of the first experiments are needed for all cells.
+    pub until_last_cell: usize,
     /// How many experiments there are, and how many further tries the limit has left out.
     pub planned: usize,
     pub left_out: usize,
@@ -50,7 +52,7 @@ pub struct Experiment {
     /// By the name of each test, or of the suite if that writes no JUnit.
     pub tests: Vec<(String, TestResult)>,
     /// What has happened only under its fault, and is worth a sentence.
-    pub warnings: Vec<String>,
+    pub figures: Vec<String>,
     pub story: Vec<(Time, String)>,
 }
 
@@ -103,6 +105,8 @@ pub struct Loss {
     pub written: usize,
     /// `None` if they could not be read.
     pub lost: Option<usize>,
+    /// How many the settings of a database allow it to lose in this run; `None` if it may forget all.
+    pub allowed: Option<usize>,
 }
 
 /// The worst that has happened to a test in one run.

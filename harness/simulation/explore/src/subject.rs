@@ -1,9 +1,11 @@
 //! Turns scenarios and saved plans into cases. A panic of the system's code becomes an error.
 
+use std::sync::Arc;
 use stormglass_files::{Diagnostics, Source};
 use stormglass_plan::problem::Problem;
 use stormglass_plan::scenario::Scenario;
 
+use crate::known_entry::Target;
 use crate::prepare::subject::Adapted;
 use crate::prepare::survey::Surveyed;
 use crate::prepare::{Case, Saved, Subject};
@@ -22,7 +24,9 @@ impl Subject {
             catch_panic(|| Case::of_scenario(subject, scenario))
                 .unwrap_or_else(|panic| Err(panic.problem(PREPARING)))
         };
-        let Some(Adapted { subject, scenario, survey, warnings }) =
+        let is_compose =
+            Target::of(&scenario.name, &scenario.system, &scenario.params) == Target::ComposeFile;
+        let Some(Adapted { subject, scenario, survey, notes, warnings }) =
             self.programs.adapt(scenario).transpose()?
         else {
             return prepare(self, scenario);
@@ -30,6 +34,9 @@ impl Subject {
         let mut case = prepare(&subject, &scenario)?;
         case.surveyed = survey.map(|it| Surveyed::new(it).into());
         case.warnings.extend(warnings);
+        let written = Arc::make_mut(&mut case.setup.written);
+        written.notes.extend(notes);
+        written.is_compose = is_compose;
         Ok(case)
     }
 

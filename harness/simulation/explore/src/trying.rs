@@ -214,7 +214,7 @@ impl<'t> Try<'t> {
             drop(watched);
             let mut judged = trial.as_run(scripted.as_deref()).judge(run, trial);
             if !can_stop {
-                known::remove(trial, &mut judged.verdicts, &mut judged.run.counts);
+                known::remove(trial, &mut judged);
             }
             judged
         });

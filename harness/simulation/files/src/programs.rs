@@ -204,7 +204,7 @@ pub struct Program {
     /// The groups for which the first start waits: `db = "ready"`.
     #[serde(default)]
     pub depends_on: BTreeMap<String, Dependency>,
-    /// The groups in `depends-on` whose failed start causes only a warning. This group then starts without them.
+    /// The groups in `depends-on` whose failed start is only reported. This group then starts without them.
     #[serde(default)]
     pub optional: Vec<String>,
     /// The groups in `depends-on` with which it is restarted, when a fault restarts or replaces them gracefully.
@@ -238,10 +238,10 @@ pub struct Program {
     /// With an `image`: further groups of its user, by their names or numbers.
     #[serde(default)]
     pub other_groups: Vec<String>,
-    /// The TCP ports on which users must reach it. The report warns if it listens only elsewhere.
+    /// The TCP ports on which users must reach it. The result is undecided if it listens only elsewhere.
     #[serde(default)]
     pub ports: Vec<u16>,
-    /// Whether its machine keeps all its output, as Docker does without a `max-size`. The report then warns of more than 1 GB a day.
+    /// Whether its machine keeps all its output, as Docker does without a `max-size`. The report then has advice about more than 1 GB a day.
     #[serde(default)]
     pub keeps_output: bool,
     /// What happens after an exit. Default: `no` for an image; otherwise the program is started again, and only `may-exit` allows the exit.

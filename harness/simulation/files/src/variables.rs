@@ -124,6 +124,14 @@ pub fn differences(params: &Table) -> Vec<String> {
     Origins::of(params).differences.into_iter().collect()
 }
 
+/// The variables among these that are missing, so that their defaults apply.
+#[must_use]
+pub fn defaulted(params: &Table) -> Vec<String> {
+    let name =
+        |text: &String| Some(text.strip_prefix("the variable ")?.strip_suffix(values::DEFAULTED)?.to_owned());
+    differences(params).iter().filter_map(name).collect()
+}
+
 /// The real files that are secrets.
 #[must_use]
 pub fn secret_files(params: &Table) -> Vec<String> {

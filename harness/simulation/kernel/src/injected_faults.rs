@@ -3,8 +3,8 @@
 use std::sync::Arc;
 
 use stormglass_core::counts::Counts;
-use stormglass_core::coverage::{Coverage, WARNED};
 use stormglass_core::excuse::Disturbance;
+use stormglass_core::finding::Sign;
 use stormglass_core::id::NodeId;
 use stormglass_core::random::CausalId;
 use stormglass_core::sorted::SortedSet;
@@ -25,6 +25,8 @@ pub(crate) struct InjectedFaults {
     injected: Vec<InjectedFault>,
     /// Faults that wait for the next leader: their indexes in the plan, and the ids of their events.
     waiting: Vec<(u32, CausalId)>,
+    /// For each paused process, by its host: when its next timer was due.
+    pub(crate) held_timers: Vec<(u32, Time)>,
     /// Whether faults that have not begun yet are cancelled.
     cancelled: bool,
     /// No fault begins before this time, because a host has asked for that.
@@ -65,6 +67,7 @@ impl InjectedFaults {
             outwaited: Vec::new(),
             injected: Vec::new(),
             waiting: Vec::new(),
+            held_timers: Vec::new(),
             cancelled: false,
             quiet_until: Time::ZERO,
             damaged: SortedSet::new(),
@@ -105,12 +108,12 @@ impl InjectedFaults {
     pub(crate) fn add_counts(&self, counts: &mut Counts) {
         self.script.iter().for_each(|script| script.count_effects(&self.injected, counts));
         for (request, span) in &self.outwaited {
-            let warning = format!(
+            let text = format!(
                 "the caller of `{request}` still waited after {} without an answer, so no try reached its timeout; if it has one, add it to \
                  `nemesis.timers`",
                 span.rounded()
             );
-            Coverage::new(WARNED, 0, 1).add_to(&warning, counts);
+            Sign::WeakFault.note(request, text).add_to(counts);
         }
     }
 

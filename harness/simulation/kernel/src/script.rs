@@ -3,7 +3,7 @@
 use std::sync::Arc;
 
 use stormglass_core::counts::Counts;
-use stormglass_core::coverage::{Coverage, WARNED};
+use stormglass_core::finding::Sign;
 use stormglass_core::random::CausalId;
 use stormglass_core::sorted::SortedMap;
 use stormglass_core::time::{Duration, Time};
@@ -78,7 +78,7 @@ impl ScriptState {
         open.find_map(|it| it.block)
     }
 
-    /// Makes a sweep warn about each fault and storm that has an effect in none of its runs.
+    /// A sweep is undecided if a fault or a storm has an effect in none of its runs.
     pub(crate) fn count_effects(&self, injected: &[InjectedFault], counts: &mut Counts) {
         let mut felt = SortedMap::<&str, bool>::new();
         counts.has_block = self.blocks > 0;
@@ -87,8 +87,11 @@ impl ScriptState {
                 injected.iter().any(|it| !it.effect.is_none() && faults.contains(&it.fault));
         }
         for (name, is_felt) in felt {
-            Coverage::new(WARNED, is_felt.into(), (!is_felt).into())
-                .add_to(&format!("{name} had no effect in any run"), counts);
+            let text =
+                format!("{name} had no effect in any run; let it last longer, or send something meanwhile");
+            // The line of the step moves when an entry that accepts this is pasted above it.
+            let step = name.split(" at ").next().unwrap_or(name);
+            Sign::IdleFault.note(step, text).add_unless(is_felt, counts);
         }
     }
 }

@@ -288,6 +288,13 @@ impl Scenario {
         self
     }
 
+    /// Accepts one finding. A report prints this call with its `check` and `finding`, and `why` is the reason that it may stay.
+    #[must_use]
+    pub fn accept(mut self, check: &str, finding: &str, why: &str) -> Scenario {
+        self.known.push(crate::scenario::KnownFailure::of(check, finding, why));
+        self
+    }
+
     /// Adds a step of the operator.
     #[must_use]
     pub fn change(mut self, change: Change) -> Scenario {

@@ -8,6 +8,7 @@ use std::collections::BTreeMap;
 
 use serde::{Deserialize, Serialize};
 use stormglass_availability::Bounds;
+use stormglass_core::finding::{Class, Sign, UNTESTED};
 use stormglass_core::time::{Duration, Time};
 
 use crate::alerts::Alerts;
@@ -102,26 +103,57 @@ pub struct Scenario {
     pub script: Option<crate::script::Script>,
 }
 
-/// A bug of the system that is known. Its violations are counted apart, and do not fail the run. Other violations still do.
+/// One finding that the project accepts: a known bug, or a doubt. It is counted apart, and does not change the verdict. Other findings still do.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(rename_all = "kebab-case", deny_unknown_fields)]
 #[non_exhaustive]
 pub struct KnownFailure {
-    /// The check that the bug violates.
+    /// The check that the bug violates, or the kind of the doubt.
     pub check: String,
+    /// The identity of the finding, exactly as the entry in a report has it. An entry needs this or a `pattern`.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub finding: Option<String>,
     /// A regular expression that distinguishes this bug from others. It must match a line of the violation's message, or a line that `replay --log`
     /// prints in the 60 seconds before the violation: the output of a program, or what a crash has lost. If the summary names
     /// nodes, only their lines count.
+    #[serde(default, skip_serializing_if = "String::is_empty")]
     pub pattern: String,
+    /// The services or hosts whose faults show the bug. The entry does not apply to a run in which no fault has hit one of them. Default: any.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub after: Vec<String>,
     /// The place in the tested code, as the entry in a report has it: `at app.py:42`. Default: any place.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub place: Option<String>,
     /// What the bug needs. A failure that also occurs without one of these is not accepted. Default: nothing.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub needs: Vec<Hazard>,
-    /// Where the bug is reported or described.
+    /// Where the bug is reported or described, or why the doubt is harmless.
     pub link: String,
+}
+
+impl KnownFailure {
+    /// The entry for the finding with this identity.
+    pub fn of(check: impl Into<String>, finding: impl Into<String>, link: impl Into<String>) -> KnownFailure {
+        let (pattern, after, place, needs) = Default::default();
+        KnownFailure {
+            check: check.into(),
+            finding: Some(finding.into()),
+            pattern,
+            after,
+            place,
+            needs,
+            link: link.into(),
+        }
+    }
+
+    /// Whether it accepts a doubt about a whole sweep, and not the verdict of a run.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn is_about_sweep(&self) -> bool {
+        self.check == UNTESTED
+            || Sign::ALL.iter().any(|it| it.class() == Class::Undecided && it.name() == self.check)
+    }
 }
 
 /// The settings of disks that a scenario can fix.

@@ -13,7 +13,7 @@ use crate::fault::{Clients, Crash, Direction, Fault, Hold, Isolate, Pause, Relea
 use crate::plan::{Plan, PlannedFault};
 use crate::scenario::Scenario;
 
-/// The warning for a script that leaves tasks behind.
+/// The doubt about a script that leaves tasks behind.
 pub const TASKS_LEFT: &str = "the script returned while a task of it was still running, so the later assertions of that task were skipped; await the task, or abort it";
 /// The check that the script runs to its end. Stories also call its host by this name.
 pub const CHECK: &str = "script";

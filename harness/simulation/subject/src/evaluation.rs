@@ -19,10 +19,6 @@ use crate::serving::{self, Absence};
 use crate::simulation::FinishedRun;
 use crate::whole_run::WholeRun;
 
-/// The cases of a warning.
-#[doc(hidden)]
-pub const WARNED: &str = stormglass_core::coverage::WARNED;
-
 pub(crate) type OwnFigures<S> = fn(&WholeRun<'_, S>) -> Vec<Figure>;
 pub(crate) type MeasuredFigures<S> = fn(&WholeRun<'_, S>, &Measures) -> Vec<Figure>;
 pub(crate) type Objective<S> = for<'a> fn(&'a WholeRun<'a, S>) -> RecoveryObjective<'a>;
@@ -190,7 +186,7 @@ fn evaluate(steps: &dyn Steps, plan: &Plan, run: &mut FinishedRun, wanted: &dyn 
         }
     }
     figures.append(&mut later);
-    let always = [WARNED, crate::service_counts::SERVICE_MEMBERS, crate::service_counts::SERVICE_JOBS];
+    let always = [crate::service_counts::SERVICE_MEMBERS, crate::service_counts::SERVICE_JOBS];
     run.counts.add(&counts);
     run.counts.cases.retain(|(check, cases)| always.contains(&cases.of) || wanted(check));
     run.figures = figures;

@@ -45,8 +45,6 @@ pub mod service_counts;
 pub use any_system::AnySystem;
 pub use configured::ConfiguredSystem;
 pub use engines::{AddEngines, EngineInfo, EngineSet, KernelOnly};
-#[doc(hidden)]
-pub use evaluation::WARNED;
 pub use fault_model::{FaultModel, Window};
 pub use history::{ClientHistory, HistoryCopier};
 pub use judge::CheckInfo;

@@ -7,6 +7,8 @@
 //! |---|---|
 //! | every system | it fails all requests up to the end of the run, and the last of them was due after it had time to recover |
 //! | every system | the same holds for one client, or for one kind of operation |
+//! | without `recovers_within` | after the recovery, clients fail more often than once for each node, three more times in all, and still do in the second half of that time |
+//! | a test with `Hosts` | a round returns an error although a host has answered it, before the first fault or after the recovery; each further host excuses one such error after a fault |
 //! | with `recovers_within` | an operation fails although the promised time has passed since the faults ended, or a client is blocked from then to the end of the run |
 //! | with `recovers_within` | after the first success, no request succeeds for longer than that while no fault is active |
 //!
@@ -20,6 +22,8 @@
 //!
 //! Without a promise, the time to recover is the settle phase, and at most five seconds. A violation then needs at least three failures, and too many to be bad
 //! luck, given how often operations failed before. If the run ends before the promised time, the requests that had not succeeded by then are excused.
+//!
+//! A transaction, a lock or a compare-and-swap that is refused with the outcome `fail` counts as no error there, and neither does such an operation of your own workload.
 //!
 //! A run can end while a client holds a lock that it was never asked to release. Requests that wait for that lock are excused too, as are those that a
 //! client refuses by itself because of the lock that it holds or lacks.
@@ -37,6 +41,7 @@ use stormglass_plan::plan::Plan;
 use crate::history::Outline;
 use silence::Silences;
 
+pub mod errors;
 mod held_locks;
 mod silence;
 pub(crate) mod streams;
@@ -54,8 +59,10 @@ pub fn judge(system: &dyn ConfiguredSystem, plan: &Plan, run: &FinishedRun, outl
         let verdict = silences.until_the_end();
         // Requests that no success follows are judged only if they show a dead system.
         let coverage = silences.coverage(if verdict.is_ok() { Time::MAX } else { Time::ZERO });
+        let verdict = if verdict.is_ok() { errors::judge(plan, run, outline, &silences) } else { verdict };
         return Judgement::new(verdict, coverage);
     };
+
     let coverage = silences.coverage(recovery.by);
     if let Some(node) = recovery.gave_up.first() {
         let summary = format!("{node} has stopped permanently, but no fault destroyed data on its disk");
@@ -144,7 +151,7 @@ fn after_the_promised_time(
             ),
         )
     };
-    ViolationDetails::of_rule("operations fail after the time to recover", &[]).attach(violation).into()
+    errors::details("operations fail after the time to recover", outline, &late).attach(violation).into()
 }
 
 /// Whether an operation failed or has an unknown outcome. An operation that was open when the run ended counts only if

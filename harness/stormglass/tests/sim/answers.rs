@@ -15,6 +15,7 @@ async fn dead_after_a_restart(cx: Context) {
         journal.append([1]).await;
         add_one(cx).await;
     }
+    std::future::pending::<()>().await;
 }
 
 fn add_server(sim: &mut Sim) -> NodeId {
@@ -69,14 +70,17 @@ fn plain_messages_need_answers_only_if_their_client_waits_for_one() {
         sim
     };
     test(false, true).run();
-    test(true, false).run();
+    assert_contains(&failure(test(true, false)), &["UNDECIDED", "a client waits for an answer"]);
     assert_contains(&failure(test(true, true)), &["keeps-answering"]);
 }
 
 /// The test below runs this one with a bug.
 #[test]
 fn timeouts() {
-    for (timeout, sleep, within) in [(20, 0, 5_000), (200, 800, 5_000), (50, 0, 300), (3_000, 0, 20_000)] {
+    let first = std::env::var("FIRST").map_or(0, |it| it.parse().unwrap());
+    for &(timeout, sleep, within) in
+        &[(20, 0, 5_000), (200, 800, 5_000), (50, 0, 300), (3_000, 0, 20_000)][first..]
+    {
         let mut sim = Sim::new();
         let server = add_server(&mut sim);
         sim.client(async move |cx, round| {
@@ -93,16 +97,13 @@ fn timeouts() {
 }
 
 #[test]
-fn a_server_that_dies_is_reported_whatever_the_timeout() {
+fn a_server_that_dies_fails_whatever_the_timeout() {
     let folder = tempfile::tempdir().unwrap();
-    let warnings = |variables: &[(&str, &str)]| {
-        let output = printed("answers::timeouts", folder.path(), variables);
-        assert_contains(&output, &["1 passed"]);
-        output.matches("c0 gave up its calls").count()
-    };
-    assert_eq!(warnings(&[("DYING", "1")]), 4);
-    assert_eq!(warnings(&[("DYING", "1"), ("INTENDED", "1")]), 0);
-    assert_eq!(warnings(&[]), 0);
+    let run = |variables: &[(&str, &str)]| printed("answers::timeouts", folder.path(), variables);
+    for case in ["0", "1", "2", "3"] {
+        assert_contains(&run(&[("DYING", "1"), ("FIRST", case)]), &["VIOLATED", "c0 gives up its calls"]);
+    }
+    assert_contains(&run(&[("DYING", "1"), ("INTENDED", "1")]), &["1 passed"]);
 }
 
 #[test]

@@ -19,7 +19,7 @@ mod script;
 mod scripted;
 mod tasks;
 mod stumbling;
-mod warnings;
+mod doubts;
 
 use stormglass_threads::panics::catch_quietly;
 

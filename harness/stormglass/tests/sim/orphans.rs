@@ -1,4 +1,4 @@
-//! Kept plans that no test runs get a warning from a test that passes.
+//! Kept plans that no test runs fail the other tests.
 
 use std::fs;
 use std::process::Command;
@@ -7,8 +7,8 @@ use crate::assert_contains;
 
 const PLAN: &str = "# Kept from old/name, seed 0\nformat = 2\nscenario = \"old/name\"\nsystem = \"sim\"\n";
 
-/// What a package with a plan in each of these folders prints, if only one other test runs, as with nextest.
-fn warnings(folders: &[&str]) -> String {
+/// The orphans that a package with a plan in each of these folders reports, if only one other test runs, as with nextest.
+fn orphans(folders: &[&str]) -> String {
     let package = tempfile::tempdir().unwrap();
     let code = "// fn removed\nfn elsewhere() { Scenario::named(\"shop/chosen\") }";
     let files = [("Cargo.toml", "[package]"), ("tests/sim.rs", ""), ("tests/other.rs", code)];
@@ -19,25 +19,27 @@ fn warnings(folders: &[&str]) -> String {
         fs::write(file, text).unwrap();
     }
     let mut test = Command::new(std::env::current_exe().unwrap());
-    test.args(["--exact", "warnings::example_with_a_node_that_waits"]);
+    test.args(["--exact", "doubts::example_with_a_node_that_waits"]);
     let output = test.current_dir(&package).env("CARGO_MANIFEST_DIR", package.path()).output().unwrap();
-    assert!(output.status.success(), "{output:?}");
-    String::from_utf8(output.stderr).unwrap().replace('\\', "/")
+    let text = String::from_utf8(output.stdout).unwrap().replace('\\', "/");
+    let orphans = Vec::from_iter(text.lines().filter(|line| line.contains("NOT RUN")));
+    assert_eq!(output.status.success(), orphans.is_empty(), "{text}");
+    orphans.join("\n")
 }
 
 #[test]
-fn plans_of_tests_that_do_not_run_now_get_no_warning() {
+fn plans_of_tests_that_do_not_run_now_are_no_orphans() {
     let folders = [
         "snapshots/tests/sim.debugging.tickets_grow",
         "snapshots/tests/sim.debugging.tickets_grow.2",
         "snapshots/tests/other.elsewhere",
         "snapshots/tests/shop.chosen",
     ];
-    assert_eq!(warnings(&folders), "");
+    assert_eq!(orphans(&folders), "");
 }
 
 #[test]
-fn plans_of_a_renamed_test_module_file_or_scenario_get_a_warning() {
+fn plans_of_a_renamed_test_module_file_or_scenario_fail() {
     let folders = [
         "snapshots/tests/sim.debugging.tickets_shrink",
         "snapshots/tests/sim.tickets_grow",
@@ -46,7 +48,7 @@ fn plans_of_a_renamed_test_module_file_or_scenario_get_a_warning() {
         "snapshots/tests/former.elsewhere",
         "snapshots/tests/shop.former",
     ];
-    let printed = warnings(&folders);
+    let printed = orphans(&folders);
     for folder in folders {
         assert_contains(&printed, &[&format!("1 kept plan in `{folder}` NOT RUN")]);
     }
@@ -54,12 +56,12 @@ fn plans_of_a_renamed_test_module_file_or_scenario_get_a_warning() {
 }
 
 #[test]
-fn plans_outside_of_the_folders_of_tests_get_a_warning() {
+fn plans_outside_of_the_folders_of_tests_fail() {
     for (folder, named) in [
         ("snapshots/tests", "snapshots/tests/plan.toml"),
         ("snapshots/plans/old.name", "snapshots/plans"),
         ("kept/tests/old.name", "kept/tests"),
     ] {
-        assert_contains(&warnings(&[folder]), &[&format!("`{named}` NOT RUN")]);
+        assert_contains(&orphans(&[folder]), &[&format!("`{named}` NOT RUN")]);
     }
 }

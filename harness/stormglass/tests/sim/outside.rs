@@ -82,7 +82,10 @@ fn a_key_that_expires_too_early_by_a_std_clock_is_noticed() {
     let mut real = cache(4);
     real.allow(Real::Clocks);
     let before = SystemTime::now();
-    real.node(async move |_| assert!(SystemTime::now() >= before));
+    real.node(async move |_| {
+        assert!(SystemTime::now() >= before);
+        pending().await
+    });
     real.run();
 }
 

@@ -25,6 +25,9 @@ fn an_isolated_primary_acknowledges_nothing() {
     });
     let fault = TimedFault::at(ms(3000)).lasts(ms(2000)).inject(Fault::isolate(Target::Nodes(vec![primary])));
     sim.scenario(move |it| stormglass::Scenario { nemesis: None, ..it }.seeds(1).fault(fault));
+    for silent in ["n1 answers a call of a node", "n1 receives a message", "n2 answers a call of c0"] {
+        sim.scenario(move |it| it.accept("no-answer", silent, "the only call meets the fault"));
+    }
     sim.monitor("minority", |_, acknowledged: &bool| assert!(!acknowledged, "a minority acknowledged"));
     sim.client(async move |cx, round| {
         if round == 2 {
@@ -68,6 +71,6 @@ fn a_minimized_assertion_passes_with_the_fix() {
         run(&[("STORMGLASS_ARGS", "keep --renew")], true);
         run(&[], true);
         std::fs::rename(&kept, kept.with_extension("renamed")).unwrap();
-        assert_contains(&run(&[("STORMGLASS_DENY_STALE", "1")], false), &["NOT RUN"]);
+        assert_contains(&run(&[], false), &["NOT RUN"]);
     }
 }

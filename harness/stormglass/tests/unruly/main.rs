@@ -56,7 +56,7 @@ fn main() -> ExitCode {
                 the_story_of_a_panic_has_its_last_effects_and_true_counts,
                 a_step_that_never_ends_names_its_seed,
                 a_point_that_no_host_passes_gets_a_warning,
-                files_that_do_not_run_are_ignored_tests,
+                files_that_do_not_run_are_failing_tests,
                 an_invalid_scenario_is_a_sentence_at_the_place_of_the_test,
             ];
             let on_unix = trials![
@@ -237,7 +237,7 @@ fn a_point_that_no_host_passes_gets_a_warning() {
     );
 }
 
-fn files_that_do_not_run_are_ignored_tests() {
+fn files_that_do_not_run_are_failing_tests() {
     let project = Project::new("", "");
     for (file, name) in
         [("top.toml", "top"), ("unruly/loud.TOML", "unruly/loud"), ("unruly/old.toml.txt", "unruly/old")]
@@ -245,8 +245,8 @@ fn files_that_do_not_run_are_ignored_tests() {
         fs::write(project.0.path().join("scenarios").join(file), SCENARIO.replace("unruly/mine", name))
             .unwrap();
     }
-    project.run("tests", "", 0, "3 passed; 0 failed; 1 ignored");
-    project.run("tests", "--ignored", 101, "old.toml.txt` is left out");
+    project.run("tests", "", 101, "3 passed; 1 failed");
+    project.run("tests", "", 101, "old.toml.txt` is left out");
 }
 
 fn an_invalid_scenario_is_a_sentence_at_the_place_of_the_test() {

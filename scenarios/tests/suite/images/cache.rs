@@ -11,6 +11,7 @@ use serde_json::json;
 use tar::EntryType;
 use tempfile::{TempDir, tempdir};
 
+use super::UNJUDGED;
 use super::building::{Layer, layout};
 use super::{printed, run, shell, write};
 use crate::installed::read;
@@ -42,7 +43,7 @@ fn command(folder: &TempDir, docker: &str, line: &str) -> Command {
 }
 
 /// The command with a script as its only engine, and without the right of root to ignore permissions. Each call of the engine is added to `asked`.
-fn command_with_engine(folder: &TempDir, (engine, cases): (&str, &str), line: &str) -> Command {
+pub(super) fn command_with_engine(folder: &TempDir, (engine, cases): (&str, &str), line: &str) -> Command {
     fs::create_dir_all(folder.path().join("bin")).unwrap();
     let working = format!("echo \"$@\" >> asked\ncase $1 in\n{cases}\nesac");
     for name in ["docker", "podman", "buildah", "skopeo"] {
@@ -135,7 +136,7 @@ fn a_complete_cache_may_be_read_only() {
     shell_command(&folder, "chmod -R a-w cache; touch -d 2001-01-01 app/index.json");
     for image in ["oci:app", "app:1"] {
         stack(&folder, &format!("image: '{image}'"));
-        run_with(&folder, WITHOUT_IMAGES, "run compose.yaml --seeds 1", 0);
+        run_with(&folder, WITHOUT_IMAGES, &format!("run compose.yaml --seeds 1 {UNJUDGED}"), 0);
     }
     run_with(&folder, WITHOUT_IMAGES, "unpack --list", 0);
     for line in ["unpack oci:other", "unpack --clean --all"] {
@@ -316,7 +317,7 @@ fn an_unreadable_mounted_folder_is_an_error() {
                 "image: 'oci:app', volumes: ['./{from}:/mnt'], command: [sh, -c, '{script}; exec sleep 999']"
             ),
         );
-        run_with(&folder, "", "run compose.yaml --seeds 1", code)
+        run_with(&folder, "", &format!("run compose.yaml --seeds 1 {UNJUDGED}"), code)
     };
     run("outer", "echo /mnt/*", 0);
     for (from, script) in

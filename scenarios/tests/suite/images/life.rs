@@ -7,6 +7,7 @@ use serde_json::json;
 use tempfile::{TempDir, tempdir};
 
 use super::building::{Layer, layout};
+use super::{UNJUDGED, UNJUDGED_LINE};
 use super::{run, shell, write};
 
 const INPUTS: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/../snapshots/inputs/containers");
@@ -75,7 +76,7 @@ pub(super) fn stacks(programs: &[&str]) -> TempDir {
 pub(super) fn timed(folder: &TempDir, services: &str, faults: &str, code: i32) -> Vec<(f64, String)> {
     write(folder, "drill.yaml", &format!("volumes: {{ data: }}\nservices:\n{services}"));
     let head = "name = 'drill'\nabout = 'A drill.'\nextends = 'drill.yaml'\nphases = { warm-up = '8s', chaos = '40s', settle = '15s' }";
-    write(folder, "drill.toml", &format!("{head}\nfault = [{faults}]"));
+    write(folder, "drill.toml", &format!("{head}\n{UNJUDGED_LINE}\nfault = [{faults}]"));
     let output = run(folder, "replay drill.toml --seed 0 --log info", code);
     let lines = output.lines().filter_map(|line| line.split_once(" logs > "));
     lines
@@ -85,7 +86,11 @@ pub(super) fn timed(folder: &TempDir, services: &str, faults: &str, code: i32) -
 
 #[track_caller]
 pub(super) fn printed(folder: &TempDir, services: &str, faults: &str) -> Vec<String> {
-    timed(folder, services, faults, 0).into_iter().map(|(_, text)| text).collect()
+    texts(timed(folder, services, faults, 0))
+}
+
+pub(super) fn texts(lines: Vec<(f64, String)>) -> Vec<String> {
+    lines.into_iter().map(|(_, text)| text).collect()
 }
 
 #[test]
@@ -104,7 +109,7 @@ fn the_inputs_give_the_results_of_docker() {
         ("hourly.yaml", 2, "interval of 3600s"),
         ("boot-loop.yaml", 2, "4 times in a row"),
     ] {
-        let report = run(&folder, &format!("run {line} --no-shrink"), code);
+        let report = run(&folder, &format!("run {line} --no-shrink {UNJUDGED}"), code);
         assert!(report.contains(said), "{report}");
     }
 }
@@ -201,7 +206,7 @@ fn an_optional_service_that_cannot_start_causes_a_warning() {
 fn only_memory_that_is_filled_counts_against_the_limit() {
     let folder = stacks(&["memory"]);
     for (filled_reserved_children, code) in
-        [("40 0 0", 1), ("24 4000 0", 0), ("24 0 3", 0), ("40 0 0 free", 0)]
+        [("40 0 0", 1), ("24 4000 0", 0), ("24 0 3", 0), ("40 0 0 free", 3)]
     {
         let service = format!(
             "{{ image: 'box:1', mem_limit: 32m, restart: always, command: [sh, -c, 'mkdir /once && exec memory {filled_reserved_children}; exec httpd'] }}"
@@ -315,9 +320,9 @@ fn shared_memory_has_a_size() {
     let script = "for file in a b c; do printf %0400000d 0 >/dev/shm/$$file 2>&1; echo '>' $$?; done; truncate -s 99M /dev/shm/a";
     for (size, results) in [("1m", ["0", "0", "1"]), ("0", ["0"; 3])] {
         let service = format!("  a: {{ image: 'box:1', shm_size: {size}, command: [sh, -c, \"{script}\"] }}");
-        assert_eq!(printed(&folder, &service, ""), results);
+        assert_eq!(texts(timed(&folder, &service, "", 3)), results);
     }
-    assert!(run(&folder, "run drill.toml --seeds 1", 0).contains("gets ENOSPC or SIGBUS"));
+    assert!(run(&folder, "run drill.toml --seeds 1", 3).contains("gets ENOSPC or SIGBUS"));
 }
 
 #[test]

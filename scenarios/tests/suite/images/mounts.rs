@@ -8,7 +8,7 @@ use tar::EntryType;
 use tempfile::TempDir;
 
 use super::building::{Layer, layout};
-use super::life::{compile, printed, stacks, timed};
+use super::life::{compile, printed, stacks, texts, timed};
 use super::{run, shell, write};
 
 /// The options of three mounts, and what `memory-folder.c` prints for them on Linux.
@@ -45,7 +45,7 @@ fn a_tmpfs_has_its_options() {
         "  a: {{ image: 'box:1', tmpfs: ['/a:{a}', '/b:{b}', '/c:{c}'], shm_size: 1m, command: /probe /a /b /c /d /dev/shm, \
         volumes: [./memory-folder:/probe, {{ type: tmpfs, target: /d, tmpfs: {{ size: 1048576, mode: 01777 }} }}] }}"
     );
-    assert_eq!(printed(&folder, &service, ""), [0, 1, 2, 0, 0].map(|index| OF_TMPFS[index].1));
+    assert_eq!(texts(timed(&folder, &service, "", 3)), [0, 1, 2, 0, 0].map(|index| OF_TMPFS[index].1));
 }
 
 #[test]
@@ -97,8 +97,9 @@ fn a_folder_that_docker_creates_belongs_to_root() {
     ] {
         let script = "[ $$PWD != / ] || PWD=/own; touch $$PWD/file 2>/dev/null; set -- $$?; echo '>' $$(stat -c '%u %a' $$PWD) $$1";
         let service = format!("  a: {{ image: 'app:1', command: [sh, -c, \"{script}\"], {keys} }}");
-        assert_eq!(printed(&folder, &service, ""), [expected], "{keys}");
-        let report = run(&folder, "run drill.toml --seeds 1", 0);
+        let code = if expected.ends_with('1') { 3 } else { 0 };
+        assert_eq!(texts(timed(&folder, &service, "", code)), [expected], "{keys}");
+        let report = run(&folder, "run drill.toml --seeds 1", code);
         assert_eq!(
             report.contains("`a` may not create a file in the volume at"),
             expected.ends_with('1'),

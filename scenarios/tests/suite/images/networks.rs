@@ -7,6 +7,7 @@ use std::fs;
 use serde_json::json;
 use tempfile::{TempDir, tempdir};
 
+use super::UNJUDGED_LINE;
 use super::building::{Layer, layout};
 use super::{run, shell, write};
 
@@ -50,7 +51,7 @@ impl Probes {
         let phases = format!(
             "phases = {{ warm-up = '2s', chaos = '{seconds}s', idle = '0s', settle = '1s', finish = '1s' }}"
         );
-        write(&self.0, "test.toml", &format!("{head}\n{phases}\n{lines}"));
+        write(&self.0, "test.toml", &format!("{head}\n{UNJUDGED_LINE}\n{phases}\n{lines}"));
     }
 
     /// What the probes print.
@@ -268,11 +269,11 @@ fn a_forgotten_connection_hangs_unless_a_remedy_ends_or_keeps_it() {
     assert_eq!(said, expected);
     probes.write(compose, 200, "fault = [{ at = '6s', inject.forget = {} }]");
     assert!(
-        run(&probes.0, "run test.toml --seeds 1", 0)
+        run(&probes.0, "run test.toml --seeds 1", 3)
             .contains("`app` still waits for a dead connection to port 80")
     );
     assert!(
-        run(&probes.0, "replay test.toml --seed 0 --trace", 0).contains("lost: its connection is forgotten")
+        run(&probes.0, "replay test.toml --seed 0 --trace", 3).contains("lost: its connection is forgotten")
     );
 }
 
@@ -296,7 +297,7 @@ fn a_service_has_two_minutes_to_notice_a_forgotten_connection() {
     let scripted =
         r#"script.command = ['sh', '-c', '''sleep 3; stormglass-script inject 'forget.from = "app"' ''']"#;
     for (timeout, faults, code, said) in [
-        ("60", storm, 0, "nothing failed"),
+        ("60", storm, 0, "everything as expected"),
         ("None", storm, 1, "service-recovers"),
         ("None", written, 3, "lengthen `phases.settle`"),
         ("None", scripted, 3, "lengthen `phases.settle`"),

@@ -68,7 +68,7 @@ fn an_image_is_pulled_from_its_registry_once() {
     };
     write(&folder, "compose.yaml", &format!("services: {{ app: {{ image: '{address}/app:1' }} }}"));
     publish("one");
-    assert!(run(&folder, "run compose.yaml --seeds 1", 0).contains("pulling"));
+    assert!(run(&folder, "run compose.yaml --seeds 1", 3).contains("pulling"));
     publish("two");
     assert!(run(&folder, &format!("unpack image:{address}/missing"), 2).contains("manifest unknown"));
     assert_eq!(printed(&folder), ["one"]);
@@ -97,7 +97,7 @@ fn a_build_goes_to_the_engine_before_each_run() {
         skopeo(folder.path(), "oci:layout", "docker-archive:saved.tar");
         let mut command = Command::new(env!("CARGO_BIN_EXE_stormglass"));
         command
-            .args(["run", "compose.yaml", "--seeds=1"])
+            .args(["run", "compose.yaml", "--seeds=1", super::UNJUDGED])
             .current_dir(&folder)
             .env("STORMGLASS_PACKAGES", folder.path().join("cache"));
         assert!(

@@ -101,7 +101,7 @@ fn what_is_dropped_is_named_at_each_run() {
     let config = json!({ "Cmd": ["sleep", "999"], "StopTimeout": 5, "Tty": false, "Labels": { "a": "b" } });
     layout(&folder.path().join("layout"), "a", &config, &[super::shell(), layer.bytes()]);
     write(&folder, "compose.yaml", "services: { app: { image: 'oci:layout' } }");
-    for line in ["unpack oci:layout", "run compose.yaml --seeds 1"] {
+    for line in ["unpack oci:layout", &format!("run compose.yaml --seeds 1 {}", super::UNJUDGED)] {
         let report = run(&folder, line, 0);
         let notes =
             report.lines().filter_map(|line| Some(line.strip_prefix("  note: ")?.rsplit_once(": ")?.1));

@@ -56,7 +56,7 @@ fn only_a_privileged_container_changes_the_settings_of_the_kernel() {
 }
 
 #[test]
-fn a_published_port_that_reaches_no_server_causes_a_warning() {
+fn a_published_port_that_reaches_no_server_is_a_doubt() {
     let folder = stacks(&["server"]);
     for (mode, ports, said) in [
         ("local", "'8080:80'", "listens at 127.0.0.1:80, which its published port does not reach"),
@@ -64,7 +64,7 @@ fn a_published_port_that_reaches_no_server_causes_a_warning() {
         ("patient", "'8080:80', 443", ""),
     ] {
         printed(&folder, &format!("  a: {{ image: 'box:1', command: server {mode}, ports: [{ports}] }}"), "");
-        let report = run(&folder, "run drill.toml --seeds 1", 0);
+        let report = run(&folder, "run drill.toml --seeds 1", if said.is_empty() { 0 } else { 3 });
         assert!(report.contains(said) && report.contains(" publishe") != said.is_empty(), "{report}");
     }
     write(&folder, "compose.yaml", "services: { a: { image: 'box:1', group_add: [none] } }");

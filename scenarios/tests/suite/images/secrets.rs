@@ -96,7 +96,7 @@ fn a_kept_plan_looks_its_variables_up_again() {
     for (dotenv, code, expected) in [
         (DOTENV.to_owned(), 1, "error: *** in 1 postgres with *** *** *** redis://:***@db/1"),
         (DOTENV.replace("dual-write", "other"), 1, "the variable BUG has another value"),
-        (DOTENV.replace("BUG", "OTHER"), 1, "the variable BUG is missing, so its default applies"),
+        (DOTENV.replace("BUG", "OTHER"), 2, "the variable BUG, which is missing now"),
         (DOTENV.replace("made-up-word", "").replace("X=", "Y="), 2, "not set: PASSWORD (.env), X (.env)"),
     ] {
         write(&folder, ".env", &dotenv);

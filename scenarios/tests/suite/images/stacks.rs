@@ -162,7 +162,7 @@ fn lost_writes_are_counted_and_compared() {
         text.contains("**VIOLATED objectives**") && text.contains("n0[\"users\"] -->|80| n1[\"front\"]"),
         "{text}"
     );
-    assert!(run(&folder, "run compose.yaml --seeds 1 --no-shrink", 1).contains("objectives NOT CHECKED"));
+    assert!(run(&folder, "run compose.yaml --seeds 1 --no-shrink", 1).contains("violation  objectives"));
     write(&folder, "synced.yaml", "services: { store: { environment: { BUG: '' } } }");
     let text = run(&folder, "compare compose.yaml compose.yaml,synced.yaml --seeds 1", 1);
     let differing = Vec::from_iter(text.lines().filter(|line| line.contains("writes lost")));

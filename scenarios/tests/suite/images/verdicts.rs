@@ -11,7 +11,7 @@ use super::{run, write};
 const INPUTS: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/../snapshots/inputs/verdicts");
 const QUICK: &str = "--set seeds=1 --no-shrink";
 
-fn stacks() -> TempDir {
+pub(super) fn stacks() -> TempDir {
     let folder = tempdir().unwrap();
     for file in fs::read_dir(INPUTS).unwrap().map(Result::unwrap) {
         fs::copy(file.path(), folder.path().join(file.file_name())).unwrap();
@@ -36,6 +36,15 @@ fn edit(folder: &TempDir, file: &str, old: &str, new: &str) {
     let text = fs::read_to_string(folder.path().join(file)).unwrap();
     assert!(text.contains(old), "`{old}` is not in {text}");
     write(folder, "edited.yaml", &text.replace(old, new));
+}
+
+/// Writes `edited.yaml` with the first entry of `known` that a report prints.
+fn accept(folder: &TempDir, file: &str, report: &str) {
+    let entry = report.split_once("in the Compose file:\n").unwrap().1.lines();
+    let entry = Vec::from_iter(entry.take_while(|it| it.starts_with("          "))).join("\n");
+    let (text, head) = (fs::read_to_string(folder.path().join(file)).unwrap(), "x-stormglass:\n");
+    let text = if text.contains(head) { text } else { format!("{head}{text}") };
+    write(folder, "edited.yaml", &text.replacen(head, &format!("{head}  known:\n{entry}\n"), 1));
 }
 
 #[test]
@@ -88,7 +97,7 @@ fn a_lost_write_fails_in_each_mode_and_format_unless_an_objective_allows_it() {
         shows(&folder, &format!("run lost-writes.yaml {QUICK} --format {format}"), 1, phrase);
     }
     shows(&folder, "run lost-writes.yaml --seeds 16 --no-shrink", 1, "writes-kept");
-    shows(&folder, "run lost-writes-objective.yaml --seeds 16 --no-shrink", 1, "writes-kept");
+    shows(&folder, "run lost-writes-objective.yaml --seeds 16 --no-shrink", 1, "`lost-writes` of `web`");
     edit(&folder, "lost-writes-objective.yaml", "lost-writes: 0", "lost-writes: 40, fault: power-loss");
     run(&folder, "run edited.yaml", 0);
     edit(&folder, "lost-writes-objective.yaml", "lost-writes: 0", "lost-writes: 40, fault: killed");
@@ -99,18 +108,15 @@ fn a_lost_write_fails_in_each_mode_and_format_unless_an_objective_allows_it() {
 #[ignore = "runs many real processes: just servers-test"]
 fn a_doubt_is_undecided_until_the_project_settles_it() {
     let folder = stacks();
-    for (file, check, phrase) in [
-        ("charged-twice", "executed-once", "`bank` writes both times"),
-        ("opaque-suite", "suite-results", "whether it got an error cannot be seen"),
-        ("all-401", "stack-exercised", "no request of the users reaches a service behind"),
+    for (file, phrase) in [
+        ("charged-twice", "`bank` writes both times"),
+        ("opaque-suite", "whether it got an error cannot be seen"),
+        ("all-401", "no request of the users reaches a service behind"),
+        ("outside", "call api.payments.example, which the project lacks"),
+        ("no-ports", "only exits and ports were judged"),
     ] {
-        shows(&folder, &format!("run {file}.yaml {QUICK}"), 3, phrase);
-        edit(
-            &folder,
-            &format!("{file}.yaml"),
-            "x-stormglass:",
-            &format!("x-stormglass:\n  checks: [-{check}]"),
-        );
+        let report = shows(&folder, &format!("run {file}.yaml {QUICK}"), 3, phrase);
+        accept(&folder, &format!("{file}.yaml"), &report);
         run(&folder, &format!("run edited.yaml {QUICK}"), 0);
     }
     edit(&folder, "all-401.yaml", "x-stormglass:", "x-stormglass:\n  checks: [-exercised]");
@@ -134,9 +140,7 @@ fn the_printed_entry_accepts_one_broken_page() {
         r#"serve { return 200, q(<a href="/report">) if $$_[0] eq "GET /"; "#,
     );
     let report = shows(&folder, line, 1, "`web` is needed for `GET /`");
-    let entry = report.split_once("in the Compose file:\n").unwrap().1.lines();
-    let entry = Vec::from_iter(entry.take_while(|it| it.starts_with("          "))).join("\n");
-    edit(&folder, "edited.yaml", "services:", &format!("x-stormglass:\n  known:\n{entry}\nservices:"));
+    accept(&folder, "edited.yaml", &report);
     run(&folder, line, 0);
     edit(&folder, "edited.yaml", r#""/report">"#, r#""/report"><a href="/stock">"#);
     shows(&folder, line, 1, "`GET /stock` gets 500");
@@ -153,4 +157,76 @@ fn a_kept_failure_keeps_the_answers_of_its_rehearsal() {
     edit(&folder, "kept-locked.yaml", "$$dead ||=", "$$dead =");
     fs::rename(folder.path().join("edited.yaml"), folder.path().join("kept-locked.yaml")).unwrap();
     shows(&folder, "run --kept", 0, "1 of 1 as expected");
+}
+
+#[test]
+#[ignore = "runs many real processes: just servers-test"]
+fn the_printed_entry_hides_no_bug_with_another_service_or_status() {
+    let (folder, line) = (stacks(), &format!("run edited.yaml {QUICK}"));
+    let text = fs::read_to_string(folder.path().join("known-hides.yaml")).unwrap();
+    let both = format!("services:{}", text.split_once("services:").unwrap().1);
+    write(&folder, "edited.yaml", &both.replace("$$two ||=", "$$two ="));
+    accept(&folder, "edited.yaml", &shows(&folder, line, 1, r#"after: ["cache"]"#));
+    edit(&folder, "edited.yaml", "$$two ? (502", "$$two ? (503");
+    run(&folder, line, 0);
+    for status in ["500", "502"] {
+        let accepted = fs::read_to_string(folder.path().join("edited.yaml")).unwrap();
+        write(
+            &folder,
+            "new.yaml",
+            &accepted.replace("$$two =", "$$two ||=").replace("(503", &format!("({status}")),
+        );
+        shows(&folder, &format!("run new.yaml {QUICK}"), 1, r#"after: ["store"]"#);
+    }
+}
+
+#[test]
+#[ignore = "runs many real processes: just servers-test"]
+fn programs_that_stay_half_broken_fail() {
+    let folder = stacks();
+    shows(&folder, "run late.toml --no-shrink", 1, "an error that no fault explains");
+    shows(&folder, "run dead-thread.toml --no-shrink", 1, "an uncaught error ends a thread");
+}
+
+#[test]
+#[ignore = "runs many real processes: just servers-test"]
+fn objectives_are_judged_in_each_mode() {
+    let folder = stacks();
+    edit(&folder, "correct.yaml", "x-stormglass:", "x-stormglass:\n  objectives: [{ recovery: 1ms }]");
+    run(&folder, "fleet run edited.yaml --seeds 1 --out night", 0);
+    for line in [
+        "run edited.yaml --seeds 1 --no-shrink",
+        "hunt edited.yaml --for 1ms",
+        "fleet report night --no-shrink",
+    ] {
+        shows(&folder, line, 1, "objectives");
+    }
+}
+
+#[test]
+#[ignore = "runs many real processes: just servers-test"]
+fn two_projects_with_one_name_get_two_pages() {
+    let folder = stacks();
+    run(&folder, &format!("run correct.yaml always-500.yaml {QUICK} --html pages"), 1);
+    let pages = fs::read_dir(folder.path().join("pages"))
+        .unwrap()
+        .map(|it| fs::read_to_string(it.unwrap().path()).unwrap());
+    let mut verdicts = Vec::from_iter(
+        pages
+            .filter(|it| it.contains(r#"<section class="stack">"#))
+            .map(|it| it.contains(r#"<li class="violation">"#)),
+    );
+    verdicts.sort_unstable();
+    assert_eq!(verdicts, [false, true]);
+}
+
+#[test]
+fn an_image_that_cannot_be_built_is_not_replaced_by_an_older_one() {
+    let folder = stacks();
+    for (prebuilt, code) in [("", 2), ("tiny-perl", 0)] {
+        let mut command =
+            super::cache::command_with_engine(&folder, ("none", ""), "run built.yaml --seeds 1");
+        let output = command.env("STORMGLASS_PREBUILT", prebuilt).output().unwrap();
+        assert_eq!(output.status.code(), Some(code), "{output:?}");
+    }
 }

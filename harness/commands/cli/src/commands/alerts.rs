@@ -16,7 +16,7 @@ use crate::args::{Jobs, seeds};
 use crate::exit::{ExitStatus, UsageError};
 use crate::invocation::quoted;
 use crate::library::Loaded;
-use crate::output::{print, warn_about};
+use crate::output::{advise, print};
 use crate::sweep_report::SweepResult;
 use crate::sweeps::{self, PreparedSweep, Until};
 use crate::{files, stop};
@@ -70,7 +70,7 @@ impl Alerts {
             )));
         }
         if self.save.is_some() && self.seed.is_none() {
-            crate::output::notice("warning: --save has no effect without --seed");
+            return Err(UsageError::new("`--save` has no effect without `--seed`"));
         }
         match (self.seed.map(Seed), &self.save, Promtool::find()) {
             (Some(seed), Some(file), _) => save(app, &drills[0], seed, file, out),
@@ -85,7 +85,7 @@ impl Alerts {
     /// The scenarios that assert something about alerts. Each word must match at least one.
     fn load(&self, app: &App) -> Result<Vec<Drill>, UsageError> {
         let (mut names, mut drills) = (Vec::new(), Vec::new());
-        for name in app.scenarios(&self.scenarios)? {
+        for name in app.scenarios_to_test(&self.scenarios)? {
             let mut loaded = app.library.load(&name, &app.registry)?;
             if let Some(rules) = &self.rules {
                 loaded.set_rules(rules);
@@ -118,7 +118,7 @@ impl Alerts {
                 check.added_to(loaded.case_without_alerts(&app.registry)?, promtool.clone(), Seed(0), 1);
             let seeds = self.seeds.clone().unwrap_or_else(|| loaded.scenario.seed_range());
             case.start(Seed(seeds.start)).map_err(|problem| loaded.error(&problem))?;
-            prepared.push(PreparedSweep { loaded, case, seeds, surveys: false });
+            prepared.push(PreparedSweep { loaded, case, seeds, survey: None });
         }
         let stoppable = stop::stoppable();
         let results = sweeps::run_all(prepared, Until::Found, self.jobs.get(), &stoppable)?;
@@ -156,7 +156,7 @@ impl Alerts {
         let timeline = timeline_text(&check.timeline(promtool, &test).map_err(invalid)?);
         print(out, &format!("OK        {}   seed {seed}   alerts\n\n{timeline}", loaded.scenario.name))?;
         test.assertions().try_for_each(|assertion| print(out, &format!(" passed   {assertion}")))?;
-        warn_about(&loaded.scenario.name, &test.remarks());
+        advise(&loaded.scenario.name, &test.remarks());
         Ok(ExitStatus::Ok)
     }
 
@@ -194,7 +194,7 @@ fn save(
         print(text, test.file(&rules.to_string_lossy()).trim_end())
     })?;
     print(out, &format!("saved; run it with: promtool test rules {}", quoted(&file.to_string_lossy())))?;
-    warn_about(&loaded.scenario.name, &test.remarks());
+    advise(&loaded.scenario.name, &test.remarks());
     Ok(ExitStatus::Ok)
 }
 

@@ -189,7 +189,7 @@ impl Bugs {
         {
             let (bug, scenario) = (target.name(), &target.scenario.name);
             notice(&format!(
-                "warning: seed {seed} of {scenario} also fails without {bug}, so it does not show the bug"
+                "note:  seed {seed} of {scenario} also fails without {bug}, so it does not show the bug"
             ));
             tally.found = None;
         }

@@ -12,7 +12,9 @@ use clap::{Args, ValueEnum};
 use stormglass_explore::survey::has_survey;
 use stormglass_files::Override;
 use stormglass_report::comparison::{Comparison, Parameter, Variant};
+use stormglass_report::findings::Findings;
 use stormglass_report::resilience::{self, Surveyed};
+use stormglass_runner::surveying::Extent;
 
 use crate::app::App;
 use crate::args::{Jobs, seeds};
@@ -78,16 +80,19 @@ enum CompareFormat {
 impl Compare {
     pub(crate) fn execute(&self, app: &App, out: &mut dyn Write) -> Result<ExitStatus, UsageError> {
         let names = app.scenarios(&self.scenarios)?;
+        app.note_left_out(&self.scenarios);
         let grid = Grid::new(&self.set, &self.vary)?;
         let Variants { labels, scenarios, parameter } = grid.variants(&names, app)?;
         let seeds: Vec<Range<u64>> = scenarios.iter().map(|one| self.seeds_of(one, &scenarios)).collect();
         let mut prepared = Vec::new();
-        for (loaded, seeds) in scenarios.into_iter().zip(seeds.clone()) {
+        for (mut loaded, seeds) in scenarios.into_iter().zip(seeds.clone()) {
             containers::prepare(&loaded.scenario.params)?;
             let case = loaded.case(&app.registry)?;
+            app.settle_alerts(&mut loaded, case.engine(), &seeds)?;
             // The users of a stack measure it themselves.
-            let (surveys, case) = if has_survey(&case) { (true, case) } else { (false, case.measuring()) };
-            prepared.push(PreparedSweep { loaded, case, seeds, surveys });
+            let (survey, case) =
+                if has_survey(&case) { (Some(Extent::All), case) } else { (None, case.measuring()) };
+            prepared.push(PreparedSweep { loaded, case, seeds, survey });
         }
         self.html.as_deref().map_or(Ok(()), check_page)?;
         slow_build::warn(app, prepared.iter().map(|sweep| (&sweep.loaded.scenario, &sweep.seeds)));
@@ -111,11 +116,8 @@ impl Compare {
         // Only now all names of figures are known. A wrong one must not cost the results.
         let selected = self.select_figures(&mut comparison);
         let surveys = comparison.variants.iter().zip(&resiliences).filter_map(|(variant, resilience)| {
-            Some(Surveyed {
-                name: &variant.label,
-                resilience: resilience.as_ref()?,
-                replay: variant.replay.clone(),
-            })
+            let findings = Findings::of(&variant.scenario, &variant.tally);
+            Some(Surveyed::new(&variant.label, resilience.as_ref()?, variant.replay.clone(), findings))
         });
         self.report((&comparison, &Vec::from_iter(surveys)), parameter.as_ref(), out)?;
         selected.map(|()| status)

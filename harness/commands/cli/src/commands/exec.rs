@@ -166,7 +166,7 @@ impl Exec {
         );
         if again.digest != ending.digest {
             notice(
-                "warning: a second run of this seed differs; a file that the command reads may have changed",
+                "note:  a second run of this seed differs; a file that the command reads may have changed",
             );
         }
         notice(&format!("seed {seed} fails; to repeat it: {}", self.line_for(seed, cargo.as_ref(), app)));

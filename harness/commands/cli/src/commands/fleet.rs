@@ -13,7 +13,8 @@ use clap::{Args, Subcommand};
 use crate::app::App;
 use crate::exit::{ExitStatus, UsageError};
 
-const ALERTS_UNCHECKED: &str = "warning: alerts are NOT CHECKED by workers; the command `alerts` checks them";
+const ALERTS_UNCHECKED: &str =
+    "note: workers do not test alerts; `fleet report` tests those of the first seed, and `alerts` any other";
 
 /// Share a sweep among many machines
 ///

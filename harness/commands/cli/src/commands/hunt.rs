@@ -16,9 +16,9 @@ use stormglass_explore::Searching;
 use stormglass_explore::shrink::Effort;
 use stormglass_files::Override;
 use stormglass_plan::scenario::Scenario;
+use stormglass_report::findings::Findings;
 use stormglass_report::needs::beyond_promise;
-use stormglass_report::reach::Reached;
-use stormglass_runner::alerts::AlertCheck;
+use stormglass_runner::surveying::{Extent, Surveying};
 
 use crate::app::App;
 use crate::args::Jobs;
@@ -65,6 +65,7 @@ fn time(text: &str) -> Result<Duration, String> {
 
 impl Hunt {
     pub(crate) fn execute(&self, app: &App, out: &mut dyn Write) -> Result<ExitStatus, UsageError> {
+        app.reject_substitutes(&app.scenarios_to_test(std::slice::from_ref(&self.scenario))?, false)?;
         let loaded = app.library.load(&self.scenario, &app.registry)?.overridden(&self.set, &app.registry)?;
         containers::prepare(&loaded.scenario.params)?;
         let first = Seed(loaded.scenario.seed_range().start);
@@ -78,6 +79,24 @@ impl Hunt {
             notice("the code under test has changed, so the hunt begins again with its first seed");
         }
         let stoppable = stop::stoppable();
+        if let Some(extent) =
+            Extent::beside_storms(&loaded.scenario, &case, u64::MAX).filter(|_| !record.has_cells)
+        {
+            let surveying = Surveying {
+                name: &loaded.scenario.name,
+                case: &case,
+                extent,
+                jobs: self.jobs.get(),
+                stop: Some(stoppable.flag()),
+            };
+            let mut reports = Vec::new();
+            surveying.run(&mut |_, report| reports.push(report)).map_err(|problem| loaded.error(&problem))?;
+            if !stoppable.requested() {
+                record.add_cells(&reports);
+            }
+        }
+        let mut judged = loaded.clone();
+        app.settle_alerts(&mut judged, case.engine(), &(first.0..u64::MAX))?;
         let search = Search::begin(
             case.clone(),
             real_files,
@@ -127,7 +146,7 @@ impl Hunt {
                 &format!("{}\n", group.page(&loaded.scenario.name, &app.line(&group.replay(&loaded.called)))),
             )?;
         }
-        let status = report(&record, &loaded.scenario, case.engine(), out)?;
+        let status = report(&record, &judged.scenario, out)?;
         search.spoiled().map_or(Ok(()), |why| print(out, why))?;
         let is_stopped = stoppable.requested() || search.spoiled().is_some();
         let stopped = if is_stopped { "stopped; " } else { "" };
@@ -144,12 +163,7 @@ impl Hunt {
 }
 
 /// Prints the causes, what the runs have not tested, and the totals.
-fn report(
-    record: &Record,
-    scenario: &Scenario,
-    engine: &str,
-    out: &mut dyn Write,
-) -> Result<ExitStatus, UsageError> {
+fn report(record: &Record, scenario: &Scenario, out: &mut dyn Write) -> Result<ExitStatus, UsageError> {
     for cause in &record.causes {
         print(out, &format!("{}\n", cause.page))?;
     }
@@ -160,12 +174,11 @@ fn report(
     remarks
         .extend((tally.runs > 0).then(|| format!("claims of {name}\n{}\n", claims.short_table(usize::MAX))));
     remarks.extend(tally.searched().map(|counts| format!("search: {counts}")));
-    let never = Reached::of(scenario, &tally).never();
-    remarks.extend((!never.is_empty()).then(|| format!("never reached: {}", never.join("; "))));
-    remarks.extend(
-        AlertCheck::why_unchecked(scenario, engine, &(scenario.seed_range().start..record.next_seed))
-            .map(|why| format!("warning: {name}: the alerts were NOT CHECKED: {why}")),
-    );
+    let findings = Findings::of(scenario, &tally);
+    let listed = findings.iter().filter(|it| {
+        tally.runs > 0 && scenario.expect.is_ok() && (!it.is_reason() || record.causes.is_empty())
+    });
+    remarks.extend(listed.map(|it| format!("{}: {}", it.class.word(), findings.paragraph(it))));
     let missing = if tally.runs == 0 {
         Some("no run has ended in this time".to_owned())
     } else if !scenario.expect.is_ok() && record.causes.is_empty() {
@@ -173,11 +186,15 @@ fn report(
     } else {
         claims.missing()
     };
-    remarks.extend(missing.iter().map(|missing| format!("UNDECIDED: {missing}")));
+    remarks.extend(
+        missing
+            .iter()
+            .filter(|_| tally.runs == 0 || !scenario.expect.is_ok())
+            .map(|missing| format!("undecided: {missing}")),
+    );
     remarks.extend(record.causes.iter().enumerate().map(|(index, cause)| format!("{}. {cause}", index + 1)));
     remarks.iter().try_for_each(|remark| print(out, remark))?;
     let found = match (record.causes.len(), &missing) {
-        (0, None) if claims.lacks_evidence() => "nothing failed, but it was NOT fully checked".to_owned(),
         (0, None) => "nothing failed".to_owned(),
         (0, Some(_)) => "nothing failed, but the result is UNDECIDED".to_owned(),
         (causes, _) => count(causes, "cause"),
@@ -186,7 +203,7 @@ fn report(
         0 => found,
         seeds => format!("{} failed BEYOND the promise; within it, {found}", count(seeds as usize, "seed")),
     };
-    let found = claims.idleness().fold(found, |line, words| format!("{line}; {words}"));
+
     let time = Duration::from_millis(record.millis).rough();
     print(out, &format!("\n{name}: {} in {time}; {found}", count(tally.runs as usize, "run")))?;
     Ok(match record.causes.iter().map(|cause| cause.first.is_violation).max() {

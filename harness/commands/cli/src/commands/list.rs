@@ -119,7 +119,7 @@ fn scenarios(app: &App, names: &[String]) -> Result<String, UsageError> {
         more.retain(|name| !listed.contains(name));
         listed.append(&mut more);
     }
-    app.warn_about_left_out(names);
+    app.note_left_out(names);
     for name in listed {
         let scenario = app.library.load(&name, &app.registry)?.scenario;
         rows.push([scenario.name, scenario.seeds.to_string(), scenario.about]);

@@ -76,7 +76,7 @@ impl Maelstrom {
         }
         let files = models.into_iter().map(|model| self.write(app, model)).collect::<Result<Vec<_>, _>>()?;
         if self.options.nemesis.contains(&Nemesis::Partition) && self.options.node_count() == 1 {
-            notice("warning: a single node cannot be partitioned, so the runs have no partitions");
+            notice("note:  a single node cannot be partitioned, so the runs have no partitions");
         }
         if shows_run {
             self.show_first_run(app, &files[0], out)?;

@@ -109,7 +109,7 @@ enum ReplayFormat {
 impl Replay {
     pub(crate) fn execute(&self, app: &App, out: &mut dyn Write) -> Result<ExitStatus, UsageError> {
         self.check_options()?;
-        self.warn_of_idle_options();
+        self.reject_idle_options()?;
         let mut run = single_run::find(app, &self.run)?.on(self.engine.as_deref())?;
         if self.save_files.is_some() && !app.facts_of(&run.scenario).has_operating_system {
             let system = &run.scenario.system;
@@ -210,8 +210,8 @@ impl Replay {
         }
     }
 
-    /// The parser does not insist on a required option if that conflicts with a given one. Releases have accepted such command lines.
-    fn warn_of_idle_options(&self) {
+    /// The parser does not insist on a required option if that conflicts with a given one.
+    fn reject_idle_options(&self) -> Result<(), UsageError> {
         let has_lines = self.format == ReplayFormat::Text && (self.trace || self.log.is_some());
         let options = [
             (
@@ -223,20 +223,21 @@ impl Replay {
             ("--show-secrets", self.show_secrets && self.log.is_none(), "--log"),
             ("--process", self.inside.has_idle_process(), "--gdb"),
         ];
-        for (option, _, needed) in options.into_iter().filter(|&(_, is_idle, _)| is_idle) {
-            notice(&format!("warning: {option} has no effect without {needed}"));
-        }
+        let idle = options.into_iter().find(|&(_, is_idle, _)| is_idle);
+        idle.map_or(Ok(()), |(option, _, needed)| {
+            Err(UsageError::new(format!("{option} has no effect without {needed}")))
+        })
     }
 
     /// Writes the run in a format for other programs.
     fn export(&self, app: &App, shown: &Shown<'_>, out: &mut dyn Write) -> Result<ExitStatus, UsageError> {
         let run = &shown.run;
         let conclude = |report: &Report| {
-            shown.warn(report);
+            shown.advise(report);
             if let Some(reason) =
                 Tally::of_faults(report).missing(&run.scenario).filter(|_| report.verdict.is_ok())
             {
-                notice(&format!("warning: {}: {reason}", run.scenario.name));
+                notice(&format!("note: {}: {reason}", run.scenario.name));
             }
             let (conclusion, status) = shown.conclusion(report)?;
             conclusion.iter().for_each(|text| notice(text));

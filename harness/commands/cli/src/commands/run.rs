@@ -16,7 +16,9 @@ use stormglass_files::Override;
 use stormglass_files::compose_files::is_compose;
 use stormglass_plan::scenario::Scenario;
 use stormglass_report::reach::Reached;
-use stormglass_runner::alerts::{AlertCheck, needs_promtool};
+use stormglass_runner::alerts::needs_promtool;
+use stormglass_runner::alerts::{INSTALL, Promtool};
+use stormglass_runner::surveying::Extent;
 
 use crate::app::App;
 use crate::args::{Jobs, seeds};
@@ -101,20 +103,17 @@ impl Run {
         let is_shipped_tour = has_rows
             && !app.families.is_empty()
             && sweeps.iter().all(|it| app.library.is_original(&it.loaded.scenario.name));
-        let mut warnings = unchecked_alerts(&sweeps, is_shipped_tour);
-        if !self.is_tour() && !self.kept {
-            warnings.extend(app.skipped(&self.scenarios));
-        }
-        let tests_nothing = |sweep: &mut PreparedSweep| {
-            needs_promtool(&sweep.loaded.scenario) && why_unchecked(sweep).is_some()
-        };
-        let not_run: Vec<Loaded> = sweeps.extract_if(.., tests_nothing).map(|sweep| sweep.loaded).collect();
-        if sweeps.is_empty() && !self.kept && self.report.format == ReportFormat::Text {
-            return self.warn(&warnings, out).map(|()| ExitStatus::Undecided);
+        let mut notes =
+            Vec::from_iter(app.skipped(&self.scenarios).filter(|_| !self.is_tour() && !self.kept));
+        if is_shipped_tour && Promtool::find().is_none() {
+            let with_alerts = sweeps.iter().filter(|it| it.loaded.scenario.alerts.is_some()).count();
+            notes.extend((with_alerts > 0).then(|| {
+                format!("The alerts of {} were left out: {INSTALL}.", count(with_alerts, "scenario"))
+            }));
+            sweeps.retain(|it| !needs_promtool(&it.loaded.scenario));
         }
         slow_build::warn(app, sweeps.iter().map(|sweep| (&sweep.loaded.scenario, &sweep.seeds)));
-        let kept::Judged { wrong: mut side_failures, partly_checked } =
-            self.run_kept_plans(app, &sweeps, repeated, out)?;
+        let mut side_failures = self.run_kept_plans(app, &sweeps, repeated, out)?;
         let (stoppable, scenarios) = (stop::stoppable(), sweeps.len());
         let until = if self.is_tour() && self.seeds.is_none() { Until::Judged } else { Until::Found };
         let report = SweepReport {
@@ -127,9 +126,6 @@ impl Run {
             jobs: self.jobs.get(),
             log: self.log.as_ref(),
             stopped: None,
-            not_run: &not_run,
-            left_out: app.left_out(&self.scenarios).len(),
-            partly_checked_plans: partly_checked,
         };
         let mut printed = 0;
         let results = match has_rows {
@@ -156,7 +152,7 @@ impl Run {
         }
         let report = SweepReport { stopped: stopped.then_some(scenarios), ..report };
         report.print(&side_failures, &results[printed..], out)?;
-        self.warn(&warnings, out)?;
+        self.print_notes(&notes, out)?;
         if !self.is_tour() {
             results.iter().for_each(SweepResult::print_remarks);
         }
@@ -167,12 +163,12 @@ impl Run {
         Ok(status)
     }
 
-    /// Prints warnings. The formats for other programs have no place for them.
-    fn warn(&self, warnings: &[String], out: &mut dyn Write) -> Result<(), UsageError> {
-        for warning in warnings {
+    /// The formats for other programs have no place for notes.
+    fn print_notes(&self, notes: &[String], out: &mut dyn Write) -> Result<(), UsageError> {
+        for note in notes {
             match self.report.format {
-                ReportFormat::Text => print(out, warning)?,
-                _ => notice(warning),
+                ReportFormat::Text => print(out, note)?,
+                _ => notice(note),
             }
         }
         Ok(())
@@ -204,7 +200,23 @@ impl Run {
     /// Loads the scenarios, each once for every test, or for every engine that it should run on.
     fn prepare(&self, app: &App) -> Result<Vec<PreparedSweep>, UsageError> {
         let mut sweeps = Vec::new();
-        for name in app.scenarios(&self.scenarios)? {
+        let names = app.scenarios_to_test(&self.scenarios)?;
+        if !self.scenarios.is_empty() {
+            app.reject_substitutes(
+                &names,
+                ![ReportFormat::Text, ReportFormat::Json].contains(&self.report.format),
+            )?;
+        }
+        if self.scenarios.is_empty()
+            && self.report.format != ReportFormat::Text
+            && app.library.own_names()?.is_empty()
+        {
+            let folder = app.library.folder().display();
+            return Err(UsageError::new(format!(
+                "there are no scenarios in `{folder}`, so nothing of your project would be tested; name a scenario or a file"
+            )));
+        }
+        for name in names {
             let loaded = app.library.load(&name, &app.registry)?.overridden(&self.set, &app.registry)?;
             containers::prepare(&loaded.scenario.params)?;
             if !self.tests.is_empty() {
@@ -221,6 +233,7 @@ impl Run {
                 sweeps.push(self.prepare_on(engine, app, loaded.clone())?);
             }
         }
+        tell_apart(&mut sweeps);
         Ok(sweeps)
     }
 
@@ -254,9 +267,15 @@ impl Run {
         });
         let is_default = self.seeds.is_none() && !self.is_tour();
         // The tries of a survey take the place of those of the search.
-        let surveys = is_default && has_survey(&case);
-        let by_default = if is_default && !surveys { Searching::ForPrograms } else { Searching::Never };
-        Ok(PreparedSweep { loaded, case: case.searching(Seed(seeds.start), by_default), seeds, surveys })
+        let is_whole = is_default && has_survey(&case);
+        let survey = if is_whole {
+            Some(Extent::All)
+        } else {
+            Extent::beside_storms(&loaded.scenario, &case, seeds.end - seeds.start)
+        };
+        app.settle_alerts(&mut loaded, case.engine(), &seeds)?;
+        let by_default = if is_default && !is_whole { Searching::ForPrograms } else { Searching::Never };
+        Ok(PreparedSweep { loaded, case: case.searching(Seed(seeds.start), by_default), seeds, survey })
     }
 
     /// Runs the kept plans before all scenarios. If scenarios were named, only they run.
@@ -266,11 +285,11 @@ impl Run {
         sweeps: &[PreparedSweep],
         repeated: usize,
         out: &mut dyn Write,
-    ) -> Result<kept::Judged, UsageError> {
+    ) -> Result<Vec<SideFailure>, UsageError> {
         let files = match &self.scenarios[..] {
             [] => app.library.kept()?,
             names if self.kept => names.iter().map(Into::into).collect(),
-            _ => return Ok(kept::Judged::default()),
+            _ => return Ok(Vec::new()),
         };
         if self.kept && files.is_empty() {
             return Err(UsageError::new(format!(
@@ -303,6 +322,19 @@ impl Run {
     }
 }
 
+/// Two Compose files can have one project name. Reports and pages then call each of them by its file too.
+fn tell_apart(sweeps: &mut [PreparedSweep]) {
+    let all =
+        Vec::from_iter(sweeps.iter().map(|it| (it.loaded.scenario.name.clone(), it.loaded.called.clone())));
+    for PreparedSweep { loaded, .. } in sweeps {
+        let name = loaded.scenario.name.clone();
+        if all.iter().any(|(other, called)| *other == name && *called != loaded.called) {
+            loaded.scenario.name = format!("{name} ({})", loaded.called);
+            loaded.written_name = Some(name);
+        }
+    }
+}
+
 /// Each condition and point that no run of these sweeps has reached. Systems that embed the same part share its conditions.
 fn unreached(results: &[SweepResult]) -> Vec<SideFailure> {
     let mut runs: BTreeMap<String, (&Scenario, u64)> = BTreeMap::new();
@@ -321,23 +353,4 @@ fn unreached(results: &[SweepResult]) -> Vec<SideFailure> {
             SideFailure::new(Cause::Condition, entry, Seed(0), verdict).shown(page, None, String::new())
         })
         .collect()
-}
-
-fn why_unchecked(sweep: &PreparedSweep) -> Option<&'static str> {
-    AlertCheck::why_unchecked(&sweep.loaded.scenario, sweep.case.engine(), &sweep.seeds)
-}
-
-/// A line for each reason why some of these sweeps do not check their alerts. It is a warning if the user has asked for them.
-fn unchecked_alerts(sweeps: &[PreparedSweep], is_shipped_tour: bool) -> Vec<String> {
-    let mut reasons: BTreeMap<&str, usize> = BTreeMap::new();
-    for reason in sweeps.iter().filter_map(why_unchecked) {
-        *reasons.entry(reason).or_default() += 1;
-    }
-    let warning = |(reason, scenarios)| match is_shipped_tour {
-        true => format!("The alerts of {} were left out: {reason}.", count(scenarios, "scenario")),
-        false => {
-            format!("warning: the alerts of {} were NOT CHECKED: {reason}", count(scenarios, "scenario"))
-        }
-    };
-    reasons.into_iter().map(warning).collect()
 }

@@ -14,7 +14,7 @@ use super::neighbors::{Neighbors, read_text};
 use super::{KERNEL, Shipped};
 use crate::exit::UsageError;
 use crate::invocation::quoted;
-use crate::output::warn_about;
+use crate::output::advise;
 
 /// A scenario, and its file if it has one.
 #[derive(Clone)]
@@ -23,6 +23,8 @@ pub struct Loaded {
     pub scenario: Scenario,
     /// The words for it on a command line: its name or the path of its file, and the engine if the user chose one.
     pub called: String,
+    /// If the name of the scenario was changed to tell it from another one: the name that saved plans have.
+    pub(crate) written_name: Option<String>,
     /// Paths in the scenario are relative to this folder.
     pub folder: PathBuf,
     pub(crate) source: Option<Composed>,
@@ -49,6 +51,7 @@ impl Loaded {
         Loaded {
             scenario,
             called,
+            written_name: None,
             folder: PathBuf::new(),
             source,
             file: None,
@@ -153,7 +156,7 @@ impl Loaded {
             self.error(&Problem::unknown("system", "system", &self.scenario.system, &registry.names()))
         })?;
         let name = self.file().unwrap_or(&self.scenario.name);
-        warn_about(name, &self.warnings);
+        advise(name, &self.warnings);
         let case = subject.case(&self.scenario).map_err(|problem| self.error(&problem))?;
         let faults = self.scenario.faults.iter().map(|fault| &fault.inject);
         let mut more = unreached_points(&case, faults, self.scenario.seed_range());
@@ -162,7 +165,7 @@ impl Loaded {
         if params.contains_key("stack") && nemesis.is_none() && faults.is_empty() {
             more.push("no storms run, because the scenario has no table [nemesis]".to_owned());
         }
-        warn_about(name, &more);
+        advise(name, &more);
         Ok(case)
     }
 

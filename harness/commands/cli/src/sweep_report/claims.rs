@@ -1,7 +1,9 @@
-//! The beginning of a report: the claims of each scenario, the tables that were asked for, and the results.
+//! The beginning of a report: the findings and the claims of each scenario, the tables that were asked for, and the results.
 
+use std::cmp::Reverse;
 use std::io::Write;
 
+use stormglass_core::numbered::sort_by_key;
 use stormglass_plan::boot;
 use stormglass_report::figures::with_unit;
 use stormglass_report::needs::beyond_promise;
@@ -15,7 +17,10 @@ use crate::exit::UsageError;
 use crate::output::print;
 
 /// The lines for claims and figures. With its title, result and totals, the report of a pass then has at most 25.
-const LINES: usize = 18;
+const LINES: usize = 16;
+
+/// A report shows this many findings that leave the verdict alone. They take their lines from the claims.
+const FINDINGS: usize = 8;
 /// Each kind of failure beyond the promise takes this many of them, but the claims keep a few.
 const BEYOND_LINES: usize = 5;
 const SEARCH_LINES: usize = 3;
@@ -26,6 +31,28 @@ const FEWEST_LINES: usize = 8;
 pub(super) struct Shown {
     pub(super) faults: bool,
     pub(super) details: bool,
+}
+
+/// Prints the verdicts with their reasons, the worst first. A tour has only those that are not as expected, and of many scenarios, a plain pass has only its row.
+pub(super) fn print_findings(
+    results: &[SweepResult],
+    has_passes: bool,
+    details: bool,
+    out: &mut dyn Write,
+) -> Result<(), UsageError> {
+    let mut all = Vec::from_iter(results.iter().filter(|it| has_passes || !it.is_expected()));
+    sort_by_key(&mut all, |it| Reverse(it.exit_status()));
+    for result in all {
+        let findings = result.findings();
+        if results.len() == 1 || findings.iter().next().is_some() {
+            let (before, after) = if has_passes { ("", "\n") } else { ("\n", "") };
+            print(
+                out,
+                &format!("{before}{}{after}", findings.text(if details { usize::MAX } else { FINDINGS })),
+            )?;
+        }
+    }
+    Ok(())
 }
 
 pub(super) fn print_scenarios(
@@ -48,7 +75,7 @@ fn tables(result: &SweepResult, app: &App, Shown { faults, details }: Shown) -> 
     let (claims, figures) = (tally.claims(scenario), tally.figures.clone());
     let others = BEYOND_LINES * beyond_promise(&tally.totals).len()
         + SEARCH_LINES * usize::from(tally.searched().is_some());
-    let lines = LINES.saturating_sub(others).max(FEWEST_LINES);
+    let lines = LINES.saturating_sub(others + result.findings().iter().count()).max(FEWEST_LINES);
     let short = claims.short_table(lines);
     // The figures are the result of a calculation, which has no checks.
     let shows_figures = details

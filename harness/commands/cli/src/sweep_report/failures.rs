@@ -131,6 +131,7 @@ impl FailurePages<'_> {
             file: result.file.clone(),
             tally: &result.tally,
             outcome: result.outcome(),
+            findings: result.findings(),
             failures,
         })
     }

@@ -28,7 +28,7 @@ pub(super) fn write(
     let (mut overview, mut reports) = (Overview::new(totals), Vec::new());
     side_failures.iter().for_each(|failure| overview.add_problem(&failure.page));
     for result in results {
-        let mut sweep = Sweep::new(&result.scenario, &result.tally);
+        let mut sweep = Sweep::new(&result.scenario, &result.tally, result.findings());
         let failures = result.failures().into_iter().map(|failure| failure.report);
         for report in failures.chain(&result.tally.found) {
             let replay = pages.app.line(&format!("replay {} --seed {}", result.called, report.seed));

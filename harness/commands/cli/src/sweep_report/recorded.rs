@@ -55,7 +55,7 @@ impl SweepReport<'_> {
         {
             if given {
                 notice(&format!(
-                    "warning: {option} has no effect, because only build {build} can replay these seeds"
+                    "note: {option} has no effect, because only build {build} can replay these seeds"
                 ));
             }
         }
@@ -68,6 +68,7 @@ impl SweepReport<'_> {
             file: result.file.clone(),
             tally: &result.tally,
             outcome: result.outcome(),
+            findings: result.findings(),
             failures: result
                 .failures()
                 .into_iter()
@@ -81,6 +82,7 @@ impl SweepReport<'_> {
             notice(&origin);
             return out.write_all(write(&scenarios, &[]).as_bytes()).map_err(|error| not_printed(&error));
         }
+        super::claims::print_findings(results, true, self.options.details, out)?;
         print_scenarios(results, self.app, Shown { faults: false, details: self.options.details }, out)?;
         for failure in scenarios.iter().flat_map(|scenario| &scenario.failures) {
             print(out, &format!("\n{}", failure.page))?;

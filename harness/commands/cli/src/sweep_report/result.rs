@@ -5,17 +5,18 @@ use std::sync::{Arc, OnceLock};
 use stormglass_core::random::Seed;
 use stormglass_explore::{Case, Report};
 use stormglass_plan::scenario::Scenario;
+use stormglass_report::findings::Findings;
 use stormglass_report::resilience::{Resilience, Surveyed};
 use stormglass_report::{Outcome, Tally};
 
 use crate::exit::ExitStatus;
 use crate::minimizing::MinimizedRun;
-use crate::output::warn_about;
+use crate::output::advise;
 
 /// A scenario with the results of its seeds.
 pub(crate) struct SweepResult {
     pub(crate) scenario: Scenario,
-    /// If the name of `scenario` includes that of a test: the name without it, which saved plans have.
+    /// If the name of `scenario` includes that of a test or a file: the name without it, which saved plans have.
     pub(crate) written_name: Option<String>,
     /// The words for the scenario on a command line.
     pub(crate) called: String,
@@ -49,7 +50,18 @@ impl SweepResult {
 
     /// Its resilience report. `replay` is the command for one of its runs, without `--seed`.
     pub(crate) fn surveyed(&self, replay: String) -> Option<Surveyed<'_>> {
-        Some(Surveyed { name: &self.scenario.name, resilience: self.resilience.as_ref()?, replay })
+        Some(Surveyed::new(
+            &self.scenario.name,
+            self.resilience.as_ref()?,
+            replay,
+            Findings::of(&self.scenario, &self.tally),
+        ))
+    }
+
+    /// Its verdict with the reasons.
+    pub(crate) fn findings(&self) -> Findings {
+        self.surveyed(String::new())
+            .map_or_else(|| Findings::of(&self.scenario, &self.tally), |it| it.findings)
     }
 
     pub(crate) fn exit_status(&self) -> ExitStatus {
@@ -61,23 +73,7 @@ impl SweepResult {
     }
 
     pub(crate) fn print_remarks(&self) {
-        warn_about(&self.scenario.name, &self.remarks);
-    }
-
-    /// Whether the scenario asserts something about alerts that no run has tested.
-    pub(super) fn has_unchecked_alerts(&self) -> bool {
-        self.scenario.alerts.is_some() && self.tally.alerts_checked == 0
-    }
-
-    /// Whether its stack has objectives, but only storms have run.
-    pub(super) fn has_unchecked_objectives(&self) -> bool {
-        let objectives = self.scenario.params.get("stack").and_then(|it| it.get("objectives")?.as_array());
-        self.resilience.is_none() && objectives.is_some_and(|it| !it.is_empty())
-    }
-
-    /// Whether all its seeds have run, and none has sent a request.
-    pub(super) fn lacks_requests(&self) -> bool {
-        self.tally.skipped == 0 && !self.tally.settled() && self.tally.claims(&self.scenario).lacks_requests()
+        advise(&self.scenario.name, &self.remarks);
     }
 
     pub(super) fn outcome(&self) -> Outcome {
@@ -91,11 +87,6 @@ impl SweepResult {
     /// Whether it is undecided only because some of its seeds did not run.
     pub(super) fn is_interrupted(&self) -> bool {
         self.outcome() == Outcome::Unknown && self.tally.unknown == 0 && self.tally.skipped > 0
-    }
-
-    /// Whether it passed, although a claim that should have evidence has none.
-    pub(super) fn is_partly_checked(&self) -> bool {
-        self.outcome() == Outcome::Ok && self.tally.claims(&self.scenario).lacks_evidence()
     }
 
     /// The first failure of each kind; none if the result is as expected. Runs that could not be decided count only if no check was

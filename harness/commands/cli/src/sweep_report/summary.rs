@@ -21,10 +21,9 @@ use crate::side_failure::{Cause, SideFailure};
 /// The folder for the page of the example, if the user specified none.
 const EXAMPLE_PAGES: &str = "target/pages";
 
-/// Prints a row for each scenario of a tour that is not as expected, or not fully checked.
+/// Prints a row for each scenario of a tour that is not as expected.
 pub(super) fn print_unexpected(results: &[SweepResult], out: &mut dyn Write) -> Result<(), UsageError> {
-    let unexpected: Vec<&SweepResult> =
-        results.iter().filter(|result| !result.is_expected() || result.is_partly_checked()).collect();
+    let unexpected: Vec<&SweepResult> = results.iter().filter(|result| !result.is_expected()).collect();
     match unexpected.is_empty() {
         true => Ok(()),
         false => print(out, &format!("\n{}", scenario_table(unexpected))),
@@ -110,13 +109,7 @@ pub(super) fn print_side_failures(failures: &[SideFailure], out: &mut dyn Write)
 }
 
 /// How much ran, and whether everything was as expected.
-pub(super) fn totals(
-    results: &[SweepResult],
-    side_failures: &[SideFailure],
-    omissions: &[String],
-    idleness: &[String],
-    is_stopped: bool,
-) -> String {
+pub(super) fn totals(results: &[SweepResult], side_failures: &[SideFailure], is_stopped: bool) -> String {
     let runs: u64 = results.iter().map(|result| result.tally.runs).sum();
     let time = results.iter().fold(Duration::ZERO, |sum, result| sum + result.tally.virtual_time);
     let scenarios = count(results.len(), "scenario");
@@ -127,17 +120,11 @@ pub(super) fn totals(
         let found = planted.iter().filter(|result| result.outcome() == Outcome::Found).count();
         totals += &format!("; planted bugs found: {found} of {}", planted.len());
     }
-    let partly_checked = results.iter().filter(|result| result.is_partly_checked()).count();
+
     let interrupted = results.iter().filter(|result| is_stopped && result.is_interrupted()).count();
     totals += &match results.iter().filter(|result| !result.is_expected()).count() - interrupted {
         0 if !side_failures.is_empty() => String::new(),
-        0 if partly_checked > 0 => {
-            format!("; nothing failed, but {} NOT fully checked", count(partly_checked, "scenario"))
-        }
-        0 if is_stopped || !omissions.is_empty() => String::new(),
-        0 if !idleness.is_empty() && results.iter().any(SweepResult::lacks_requests) => {
-            "; nothing failed".to_owned()
-        }
+        0 if is_stopped => String::new(),
         0 => "; everything as expected".to_owned(),
         unexpected => format!("; {} NOT as expected", count(unexpected, "scenario")),
     };
@@ -150,6 +137,6 @@ pub(super) fn totals(
             totals += &format!("; {} NOT as expected", count(failed, noun));
         }
     }
-    totals.extend(omissions.iter().chain(idleness).map(|omission| format!("; {omission}")));
+    totals.extend(super::beyond::total(results).map(|it| format!("; {it}")));
     totals
 }

@@ -48,10 +48,9 @@ fn options() {
     place.refuses(&format!("{run} --task-seeds 20"), "has tasks of 10 seeds, not 20");
     place.refuses(&format!("{run} --workers 2"), "--workers needs a scheduler");
     place.refuses("fleet work sweep 2 --workers 2", "there is no worker 2");
-    let (warning, code) = place.call(&format!("{run} --on command --image shop"));
-    assert!(
-        code == Some(0) && warning.contains("--image has no effect without --on kubernetes"),
-        "{warning}"
+    place.refuses(
+        &format!("{run} --on command --image shop"),
+        "--image has no effect without --on kubernetes",
     );
 }
 

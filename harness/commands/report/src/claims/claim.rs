@@ -3,11 +3,10 @@
 use serde::{Serialize, Serializer};
 use serde_json::json;
 use stormglass_core::evidence::{Evidence, Finding, Topic};
+use stormglass_core::finding::{Class, UNTESTED};
 
+use crate::findings::Finding as Listed;
 use crate::totals::Findings;
-
-/// The name of an entry that has only a sentence.
-pub(super) const WARNING: &str = "warning";
 
 /// Something that a scenario claims.
 #[derive(Clone, Debug)]
@@ -21,7 +20,10 @@ pub struct Claim {
     pub(super) worst: Option<String>,
     pub(super) judged: Vec<Cases>,
     pub(super) exempt: Vec<Cases>,
-    pub(super) weight: Weight,
+    /// What it means if it is not judged.
+    pub(super) class: Class,
+    /// If it stands for a note: the subject of that, and its first seed.
+    pub(super) note: Option<(String, Option<u64>)>,
     /// Why it is not judged, whatever its counts are.
     doubt: Option<String>,
     pub(super) failure: Option<Failure>,
@@ -39,19 +41,6 @@ pub enum Status {
     Undecided,
     /// A run has violated it.
     Violated,
-}
-
-/// What it means if a claim is not judged.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub(super) enum Weight {
-    /// It is only listed.
-    Optional,
-    /// Reports warn of it.
-    Notable,
-    /// A pass is not fully checked.
-    Expected,
-    /// The sweep is undecided.
-    Required,
 }
 
 #[derive(Clone, Debug, Serialize)]
@@ -78,7 +67,8 @@ impl Claim {
             worst: None,
             judged,
             exempt,
-            weight: Weight::Notable,
+            class: Class::Idle,
+            note: None,
             doubt: None,
             failure: None,
         }
@@ -90,7 +80,7 @@ impl Claim {
         match self.failure {
             Some(failure) => failure.status,
             None if !self.is_unjudged() => Status::Held,
-            None if self.weight == Weight::Required => Status::Undecided,
+            None if self.class == Class::Undecided => Status::Undecided,
             None => Status::NotJudged,
         }
     }
@@ -104,15 +94,32 @@ impl Claim {
     /// The status, in capitals if it needs attention.
     #[must_use]
     pub fn word(&self) -> &'static str {
-        match (self.status(), self.weight, self.topic) {
-            (Status::Held, ..) => "held",
-            (Status::Violated, ..) => "VIOLATED",
-            (Status::Undecided, ..) => "UNDECIDED",
-            (_, Weight::Expected, Topic::Fault) => "NOT INJECTED",
-            (_, Weight::Expected, Topic::Run) => "OCCURRED",
-            (_, Weight::Expected, _) => "NOT CHECKED",
-            _ => "not judged",
+        match self.status() {
+            Status::Held => "held",
+            Status::Violated => "VIOLATED",
+            Status::Undecided => "UNDECIDED",
+            Status::NotJudged => self.class.word(),
         }
+    }
+
+    /// The keys `check` and `finding` of the entry of `known` that accepts it.
+    pub(super) fn identity(&self) -> (&str, &str) {
+        self.note.as_ref().map_or((UNTESTED, &self.name), |(subject, _)| (&self.name, subject))
+    }
+
+    /// `None` if runs have judged it, or if it is only idle.
+    pub(super) fn finding(&self) -> Option<Listed> {
+        let ((check, subject), first_seed) =
+            (self.identity(), self.note.as_ref().and_then(|(_, seed)| *seed));
+        let (check, subject) = match self.note.is_some() || self.class == Class::Undecided {
+            true => (check, Some(subject.to_owned())),
+            false => (&self.name[..], None),
+        };
+        (self.is_unjudged() && self.class != Class::Idle).then(|| Listed {
+            finding: subject,
+            first_seed,
+            ..Listed::new(self.class, check, self.sentence())
+        })
     }
 
     /// Its counts, or the reason why it has none.
@@ -141,7 +148,7 @@ impl Claim {
     fn reason(&self) -> String {
         let remedy = match self.topic {
             Topic::Data => "; use more `workload.kv.keys`, more reads or more seeds",
-            Topic::Recovery if self.weight == Weight::Required => {
+            Topic::Recovery if self.class == Class::Undecided => {
                 "; lengthen `phases.finish`, or use more seeds"
             }
             _ => "",
@@ -164,7 +171,7 @@ impl Claim {
         match evidence.finding {
             Finding::Judged => _ = self.judge(total, &evidence.cases),
             Finding::Exempt => _ = self.excuse(total, &evidence.cases),
-            Finding::Lacking => self.excuse(total, &evidence.cases).weight = Weight::Required,
+            Finding::Lacking => self.excuse(total, &evidence.cases).class = Class::Undecided,
             Finding::Violated => self.fail(Status::Violated, runs, seed),
             Finding::Undecided => self.fail(Status::Undecided, runs, seed),
         }
@@ -181,14 +188,14 @@ impl Claim {
     }
 
     /// It is not judged, for the reason in this sentence.
-    pub(super) fn doubt(&mut self, weight: Weight, sentence: impl Into<String>) {
-        (self.weight, self.doubt) = (weight, Some(sentence.into()));
+    pub(super) fn doubt(&mut self, class: Class, sentence: impl Into<String>) {
+        (self.class, self.doubt) = (class, Some(sentence.into()));
     }
 
     /// The same if it has no judged case.
-    pub(super) fn without_cases(&mut self, weight: Weight, sentence: impl Into<String>) {
+    pub(super) fn without_cases(&mut self, class: Class, sentence: impl Into<String>) {
         if self.judged.is_empty() {
-            self.doubt(weight, sentence);
+            self.doubt(class, sentence);
         }
     }
 

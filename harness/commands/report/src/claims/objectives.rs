@@ -3,17 +3,19 @@
 use stormglass_availability::Measures;
 use stormglass_core::evidence::Topic;
 use stormglass_core::figure::Unit;
+use stormglass_core::finding::Class;
 use stormglass_core::time::Duration;
 use stormglass_explore::evidence::each_bound;
 use stormglass_explore::report::{OUTAGE_OF_ONE_KIND, WITHIN_BOUNDS};
 use stormglass_plan::scenario::Scenario;
 
-use super::claim::{Weight, counted};
+use super::claim::counted;
 use super::{Claim, Claims, Status};
 
 use crate::figures::{Statistics, bounds, with_unit};
 use crate::result::Tally;
 
+const OBJECTIVES: &str = "objectives";
 const RECOVERS_WITHIN: &str = "recovers-within";
 
 /// Lists the written objectives, before any evidence.
@@ -29,13 +31,25 @@ pub(super) fn list(claims: &mut Claims, scenario: &Scenario) {
     }
     if let Some(within) = setting(scenario, RECOVERS_WITHIN) {
         let claim = claims.push(Topic::Objective, RECOVERS_WITHIN);
-        (claim.bound, claim.weight) = (Some(format!("≤ {}", time(within))), Weight::Required);
+        (claim.bound, claim.class) = (Some(format!("≤ {}", time(within))), Class::Undecided);
         if !is_on(scenario, "recovers") {
             claim.doubt(
-                Weight::Required,
+                Class::Undecided,
                 "nothing judges `recovers-within`, because `checks` turns `recovers` off; remove one of them",
             );
         }
+    }
+}
+
+/// Only the cells of a resilience report have the figures that the objectives of a stack bound.
+pub(super) fn add_cells(claims: &mut Claims, scenario: &Scenario) {
+    let written = scenario.params.get("stack").and_then(|it| it.get(OBJECTIVES)?.as_array());
+    if written.is_some_and(|it| !it.is_empty())
+        && is_on(scenario, OBJECTIVES)
+        && !claims.iter().any(|it| it.failure.is_some())
+    {
+        let sentence = "no cell has judged the `objectives` of the stack; `run` does, unless the scenario has faults at fixed times";
+        claims.entry(Topic::Check, OBJECTIVES).without_cases(Class::Undecided, sentence);
     }
 }
 
@@ -57,19 +71,17 @@ pub(super) fn add_figures(claims: &mut Claims, scenario: &Scenario, tally: &Tall
     if scenario.nemesis.is_some() && !written.iter().any(|it| is_about_losses(it.figure)) {
         rely_on_drawn_faults(claims);
     }
-    let unread = claims.unjudged(Weight::Required).find(|it| it.topic == Topic::Data).map(Claim::sentence);
+    let unread = claims.unjudged(Class::Undecided).find(|it| it.topic == Topic::Data).map(Claim::sentence);
     for bound in &written {
         // The written bound has the same exemptions as that of the system.
         claims
             .0
             .retain(|it| (it.topic, &it.name[..]) != (Topic::Objective, bound.figure) || it.bound.is_some());
         let claim = claims.entry(Topic::Objective, bound.key);
-        if claim.exempt.is_empty() {
-            claim.weight = Weight::Required;
-        }
+        claim.class = Class::Undecided;
         if let Some(why) = unread.as_ref().filter(|_| is_about_losses(bound.figure)) {
             claim.worst = None;
-            claim.doubt(Weight::Required, why);
+            claim.doubt(Class::Undecided, why);
         }
     }
     for (key, name) in [("rto", Measures::RTO), ("rpo", Measures::RPO)] {
@@ -78,7 +90,7 @@ pub(super) fn add_figures(claims: &mut Claims, scenario: &Scenario, tally: &Tall
         }
     }
     if let Some(outage) = tally.figures.0.get(OUTAGE_OF_ONE_KIND) {
-        claims.push(Topic::Objective, "rto of each kind").doubt(Weight::Expected, format!(
+        claims.push(Topic::Objective, "rto of each kind").doubt(Class::Figure, format!(
             "one kind of operation failed for {}, longer than `rto`, while others succeeded; `unavailable-at-most` with `of = \"each-kind\"` bounds that",
             with_unit(outage.max, Unit::Seconds)
         ));
@@ -89,7 +101,7 @@ pub(super) fn add_figures(claims: &mut Claims, scenario: &Scenario, tally: &Tall
 fn rely_on_drawn_faults(claims: &mut Claims) {
     if claims.find(Topic::Data, "reads after drawn faults").is_some_and(|it| it.status() == Status::Held) {
         for claim in claims.0.iter_mut().filter(|it| it.topic == Topic::Data) {
-            claim.weight = claim.weight.min(Weight::Expected);
+            claim.class = Class::Idle;
         }
     }
 }
@@ -105,8 +117,12 @@ fn add_stated(claims: &mut Claims, name: &str, figure: &Statistics, scenario: &S
     claim.judge(figure.samples, "samples").bound = Some(bounds(figure.at_least, figure.at_most, figure.unit));
     if figure.beyond > 0 {
         claim.doubt(
-            Weight::Optional,
-            format!("EXCEEDED by {} of {}", figure.beyond, counted(figure.samples, "samples")),
+            Class::Figure,
+            format!(
+                "the bound on `{name}` is EXCEEDED by {} of {}",
+                figure.beyond,
+                counted(figure.samples, "samples")
+            ),
         );
         claim.failure = failure.or(claim.failure);
     }
@@ -120,18 +136,18 @@ fn add_setting(claims: &mut Claims, scenario: &Scenario, key: &str, figure: Opti
         return;
     }
     // An operator may ask for an older state on purpose.
-    let weight = match (is_strict(scenario), scenario.changes.steps.is_empty()) {
-        (true, true) => Weight::Required,
-        (true, false) => Weight::Expected,
-        (false, _) => Weight::Notable,
+    let class = if is_strict(scenario) && scenario.changes.steps.is_empty() {
+        Class::Undecided
+    } else {
+        Class::Figure
     };
     let claim = claims.push(Topic::Objective, &format!("params.{key}"));
     claim.bound = Some(format!("≤ {}", time(objective)));
-    let Some(figure) = figure else { return claim.doubt(Weight::Optional, "no run has measured it") };
+    let Some(figure) = figure else { return claim.doubt(Class::Idle, "no run has measured it") };
     claim.judge(figure.samples, "samples").worst = Some(with_unit(figure.max, figure.unit));
     if !is_kept(figure) {
         claim.doubt(
-            weight,
+            class,
             format!("`params.{key}` is exceeded, but bounds nothing with these settings; write the objective as `availability.{key}`"),
         );
     }

@@ -9,7 +9,7 @@ use super::curve::{Curve, Parameter};
 use super::tables::{self, Table};
 use super::{Compared, Comparison, Variant};
 use crate::distributions;
-use crate::overview::is_complete;
+
 use crate::result::Outcome;
 
 /// The number of lines that a chart can tell apart.
@@ -84,8 +84,8 @@ impl Variant {
     /// The class of its result.
     fn class(&self) -> &'static str {
         match self.tally.outcome(&self.scenario) {
-            Outcome::Ok if is_complete(&self.scenario, &self.tally) => "good",
-            Outcome::Ok | Outcome::Unknown => "lost",
+            Outcome::Ok => "good",
+            Outcome::Unknown => "lost",
             Outcome::Found | Outcome::NotFound | Outcome::Violated => "bad",
         }
     }

@@ -43,7 +43,7 @@ impl Comparison {
             filled_columns(&["", "seeds", "result"], &results.collect::<Vec<_>>())
         ));
         for variant in &self.variants {
-            parts.extend(variant.warning().map(|warning| format!("warning: {}: {warning}", variant.label)));
+            parts.extend(variant.warning().map(|warning| format!("undecided: {}: {warning}", variant.label)));
             for (report, replay) in variant.failures() {
                 let verdict = report.host_names.verdict(&report.verdict);
                 parts.push(format!("{}: {verdict}\n replay   {replay}", variant.label));

@@ -1,6 +1,5 @@
 //! Fills `page/page.html`.
 
-use stormglass_core::evidence::Topic;
 use stormglass_core::verdict::{Undecided, Verdict};
 use stormglass_explore::Report;
 use stormglass_explore::blame::Blame;
@@ -12,6 +11,7 @@ use super::{Page, STYLE};
 use crate::availability::availability_page;
 use crate::blame::needs;
 use crate::coverage::Checked;
+use crate::failure::doubts;
 use crate::failure::{Failure, other_verdicts};
 use crate::figures::{all_figures, figure_rows};
 use crate::needs::{beyond_in, known_entries};
@@ -52,10 +52,9 @@ pub(super) fn filled(page: &Page<'_>, data: String) -> Html {
         .missing(failure.scenario)
         .map(|reason| format!("No check failed, but {reason}."));
     let summary = missing.as_deref().filter(|_| word == "OK").unwrap_or(summary);
-    let is_partial = lacks_alerts
-        || missing.is_some()
-        || Tally::of_faults(shown).claims(failure.scenario).omissions().any(|it| it.topic != Topic::Failover)
-        || !checked.omissions().is_empty();
+    let doubt = doubts(failure.scenario, shown).into_iter().next().filter(|_| shown.verdict.is_ok());
+    let (word, summary) = doubt.as_ref().map_or((word, summary), |it| ("UNDECIDED", &it.text));
+    let is_partial = word != "UNDECIDED" && (lacks_alerts || missing.is_some());
     let badge = match shown.verdict.is_ok() && is_partial {
         _ if ["KNOWN", "BEYOND"].contains(&word) => html!(r#"<span class="badge partial">{}</span>"#, word),
         true => html!(r#"<span class="badge partial">OK, NOT FULLY CHECKED</span>"#),
@@ -124,7 +123,7 @@ fn verdict<'r>(shown: &'r Report, checked: &Checked, lacks_alerts: bool) -> (&'s
             "Faults exceeded the budget, so the loss of data was expected."
         }
         Verdict::Ok if !checked.idle().is_empty() => "No check failed. Some judged nothing: see Checks.",
-        Verdict::Ok if !checked.omissions().is_empty() => {
+        Verdict::Ok if !(checked.all_excused().is_empty() && checked.not_injected().is_empty()) => {
             "No check failed, but one excused its cases, or a fault had no target."
         }
         Verdict::Ok => "All checks passed.",

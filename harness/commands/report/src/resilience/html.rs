@@ -22,7 +22,12 @@ struct Page<'p, 'r> {
 /// `result` is a sentence about all runs, which include the storms.
 #[must_use]
 pub fn html(title: &str, result: &str, stacks: &[Surveyed<'_>]) -> String {
-    let style = [crate::page::STYLE, include_str!("../../templates/resilience.css")].concat();
+    let style = [
+        crate::page::STYLE,
+        include_str!("../../templates/resilience.css"),
+        include_str!("../../templates/findings.css"),
+    ]
+    .concat();
     let compared = if stacks.len() > 1 { compared(stacks) } else { Vec::new() };
     let page = Page {
         title,
@@ -55,7 +60,7 @@ impl<'r> Surveyed<'r> {
         let cells = self.rows().into_iter().flat_map(|row| row.cells).map(|cell| cell.experiment);
         let mut all: Vec<&Experiment> = Vec::new();
         for experiment in
-            self.failures().into_iter().chain(cells).chain(self.warnings().into_iter().map(|it| it.1))
+            self.failures().into_iter().chain(cells).chain(self.figures().into_iter().map(|it| it.1))
         {
             all.extend(all.iter().all(|it| it.seed != experiment.seed).then_some(experiment));
         }
@@ -65,20 +70,12 @@ impl<'r> Surveyed<'r> {
 
 impl Cell<'_> {
     fn class(&self) -> &'static str {
-        match self.measured() {
-            _ if self.experiment.verdict.violation().is_some() => "violated",
-            Some(it)
-                if it.recovery.is_some()
-                    && self.experiment.verdict.is_ok()
-                    && it.losses.iter().all(|it| it.lost == Some(0)) =>
-            {
-                if it.failed > 0 {
-                    "errors"
-                } else {
-                    "quiet"
-                }
-            }
-            _ => "loses",
+        let verdict = &self.experiment.verdict;
+        match self.measured().filter(|_| verdict.is_ok()) {
+            _ if verdict.violation().is_some() => "violated",
+            Some(it) if it.failed == 0 && it.losses.iter().all(|it| it.lost == Some(0)) => "quiet",
+            Some(_) => "errors",
+            None => "doubtful",
         }
     }
 
@@ -106,10 +103,6 @@ impl Page<'_, '_> {
 
     fn story(experiment: &Experiment) -> Vec<(String, &str)> {
         story(experiment)
-    }
-
-    fn summary(experiment: &Experiment) -> String {
-        summary(experiment)
     }
 }
 

@@ -27,7 +27,7 @@ impl Surveyed<'_> {
             "tries-left-out": resilience.left_out,
             "failed-tries": Value::from_iter(tries.iter().filter(|it| !it.verdict.is_ok()).map(|it| self.experiment(it))),
             "not-run": resilience.planned - resilience.experiments.len(),
-            "warnings": Value::from_iter(self.warnings().into_iter().map(|(text, it)| json!({ "text": text, "seed": it.seed.0 }))),
+            "warnings": Value::from_iter(self.figures().into_iter().map(|(text, it)| json!({ "text": text, "seed": it.seed.0 }))),
             "guesses": resilience.guesses,
             "not-measured": resilience.gaps,
             "outage": seconds(resilience.outage),

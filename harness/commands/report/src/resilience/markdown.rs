@@ -13,7 +13,7 @@ impl Surveyed<'_> {
     pub fn markdown(&self) -> String {
         let list = |lines: &[String]| String::from_iter(lines.iter().map(|it| format!("- {}\n", inline(it))));
         let (rows, resilience) = (self.rows(), self.resilience);
-        let (single_points, warnings) = (self.single_points_or_none(), self.warnings_with_seeds());
+        let single_points = self.single_points_or_none();
         let matrix = rows.iter().map(|row| {
             let cell =
                 |fault| row.cells.iter().find(|it| it.fault == fault).map_or_else(String::new, cell_text);
@@ -30,8 +30,6 @@ impl Surveyed<'_> {
             ("Faults", format!("{}\n{}\n", table(&headings, matrix.collect()), inline(&self.method()))),
             ("Calls between services", self.mermaid()),
             ("Tests, by the number of runs", table(&TEST_HEADINGS, tests.collect())),
-            ("Warnings", list(&warnings)),
-            ("Not measured", list(&resilience.gaps)),
             ("Guesses", list(&resilience.guesses)),
             ("Stories", self.stories()),
         ];

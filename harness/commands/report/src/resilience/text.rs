@@ -15,7 +15,7 @@ impl Surveyed<'_> {
     pub fn text(&self) -> String {
         let list = |lines: &[String]| Vec::from_iter(lines.iter().map(|it| format!(" {it}"))).join("\n");
         let (rows, resilience) = (self.rows(), self.resilience);
-        let (single_points, warnings) = (self.single_points_or_none(), self.warnings_with_seeds());
+        let single_points = self.single_points_or_none();
         let story = format!(
             "\n Each seed has a story: {}",
             crate::command_line::extended(&self.replay, " --seed SEED")
@@ -25,8 +25,6 @@ impl Surveyed<'_> {
             ("resilience", format!("{} {}{story}", table(&rows), self.method())),
             ("calls between services", calls(&resilience.edges)),
             ("tests, by the number of runs", self.tests_table()),
-            ("warnings", list(&warnings)),
-            ("NOT MEASURED", list(&resilience.gaps)),
             ("guesses, which `x-stormglass` can correct", list(&resilience.guesses)),
         ];
         let parts = parts
@@ -66,12 +64,12 @@ pub fn side_by_side(all: &[Surveyed<'_>]) -> String {
     for one in all {
         let single_points =
             one.single_points().into_iter().map(|it| format!("single point of failure: {it}"));
-        let gaps = one.resilience.gaps.iter().map(|it| format!("NOT MEASURED: {it}"));
-        let warnings = one.warnings().into_iter().map(|(text, _)| format!("warning: {text}"));
+        let findings = one.findings.iter().map(|it| format!("{}: {}", it.class.word(), it.line()));
         lines.push(format!(
-            "{}\n {}",
+            "{}: {}\n {}",
             one.name,
-            Vec::from_iter(single_points.chain(warnings).chain(gaps).chain([one.method()])).join("\n ")
+            one.findings.verdict(),
+            Vec::from_iter(findings.chain(single_points).chain([one.method()])).join("\n ")
         ));
     }
     let table = (!rows.is_empty()).then(|| format!("Resilience\n{}", filled_columns(&headings, &rows)));

@@ -1,9 +1,11 @@
 //! The summaries in fleets and hunts up to b1654621. They have all their counts among the figures, under names of fixed forms.
 
 use crate::code::Visits;
+use crate::totals::Seen;
 use serde::Deserialize;
 use serde_json::{Map, Value, json};
 use stormglass_core::evidence::{Evidence, Finding};
+use stormglass_core::finding::Sign;
 use stormglass_core::reach::Reachable;
 use stormglass_plan::effect::Effect;
 use stormglass_plan::kind::Kind;
@@ -14,6 +16,8 @@ use crate::totals::{BeyondGroup, Findings};
 
 /// Seeds were stored as floating-point numbers, which are exact below this.
 const EXACT: f64 = (1_u64 << f64::MANTISSA_DIGITS) as f64;
+
+const WARNED: &str = "runs with this warning";
 
 impl Summary {
     /// Whether it was read from the file of such a release.
@@ -29,6 +33,13 @@ impl Summary {
             .0
             .retain(|name, statistics| self.take_count(name, statistics, &stored["figures"][name]).is_none());
         self.figures = figures;
+
+        // Their warnings have no kinds, and the release that has counted them has let them pass.
+        for ((text, _), cases) in Vec::from_iter(self.totals.cases.extract_if(.., |(_, of), _| of == WARNED))
+        {
+            let seen = Seen { cases: cases.excused, is_refuted: cases.judged > 0, first_seed: None };
+            self.totals.add_note(Sign::EarlierRelease.note("", text), seen);
+        }
     }
 
     /// `None` if the figure is a measurement.

@@ -3,8 +3,8 @@
 //! The format is described in the GitHub documentation under *Workflow commands*. Line breaks and percent signs are escaped; in
 //! properties, colons and commas too.
 
-use super::{ALERTS_UNCHECKED, ScenarioResult};
-use crate::result::Outcome;
+use super::ScenarioResult;
+use stormglass_core::finding::Class;
 
 /// The runner cuts off a longer message. It counts units of UTF-16, after it has removed the escapes.
 const MAX_MESSAGE: usize = 4096;
@@ -12,38 +12,41 @@ const MAX_MESSAGE: usize = 4096;
 const HEAD: usize = 1024;
 const OMISSION: &str = "          … shortened for GitHub; the replay shows everything …\n";
 
-/// One annotation for each failure.
+/// One annotation for each finding. Figures and advice share one, because GitHub shows only ten of a level.
 #[must_use]
 pub fn github(results: &[ScenarioResult<'_>]) -> String {
     let mut lines = String::new();
     for result in results {
-        let level =
-            if result.outcome == Outcome::Unknown || result.as_expected() { "warning" } else { "error" };
         let file = result.file.as_ref().map(|file| format!("file={},", property(file))).unwrap_or_default();
         let name = &result.scenario.name;
-        let mut line = |title: String, text: &str| {
+        let mut line = |level: &str, title: String, text: &str| {
             lines.push_str(&format!(
                 "::{level} {file}title={}::{}\n",
                 property(&title),
                 data(&shortened(text))
             ));
         };
-        if result.has_unchecked_alerts() && (result.as_expected() || result.tally.runs == 0) {
-            line(name.clone(), ALERTS_UNCHECKED);
-        } else if result.counted().next().is_none() && !result.as_expected() {
-            line(name.clone(), &result.problem());
-        }
-        result.omissions().iter().for_each(|(_, why)| line(name.clone(), why));
         for failure in result.counted().filter(|_| !result.as_expected()) {
-            line(format!("{name} seed {}: {}", failure.seed, failure.verdict.check()), &failure.page);
+            line(
+                "error",
+                format!("{name} seed {}: {}", failure.seed, failure.verdict.check()),
+                &failure.page,
+            );
         }
-        lines.extend(result.beyond_texts().map(|(title, page)| {
-            format!(
-                "::warning {file}title={}::{}\n",
-                property(&format!("{name}: {title}")),
-                data(&shortened(&page))
-            )
-        }));
+        let mut others = Vec::new();
+        for finding in result.without_pages() {
+            let (title, text) =
+                (format!("{name}: {}", finding.class.word()), result.findings.paragraph(finding));
+            match finding.class {
+                Class::Violation | Class::Undecided => line("error", title, &text),
+                Class::Accepted => line("warning", title, &text),
+                class => others.push(format!("{}: {text}", class.word())),
+            }
+        }
+        if !others.is_empty() {
+            line("notice", name.clone(), &others.join("\n"));
+        }
+        result.beyond_texts().for_each(|(title, page)| line("warning", format!("{name}: {title}"), &page));
     }
     lines
 }

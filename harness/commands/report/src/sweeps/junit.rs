@@ -1,11 +1,12 @@
-//! JUnit XML, which CI systems show as a table of tests. Each scenario is one test, whose output is its list of claims.
-//! What was not checked is a skipped test.
+//! JUnit XML, which CI systems show as a table of tests. Each scenario is one test, whose output has its findings and claims.
+//! A finding that the project accepts is a skipped test.
 
 use quick_junit::{NonSuccessKind, Report, TestCase, TestCaseStatus, TestSuite};
+use stormglass_core::finding::Class;
 
 use stormglass_explore::resilience::Experiment;
 
-use super::{ALERTS_UNCHECKED, ScenarioResult};
+use super::ScenarioResult;
 use crate::resilience::Surveyed;
 use crate::result::Outcome;
 
@@ -20,18 +21,14 @@ pub fn junit(results: &[ScenarioResult<'_>]) -> String {
 pub fn junit_with(results: &[ScenarioResult<'_>], surveys: &[Option<Surveyed<'_>>]) -> String {
     let mut suite = TestSuite::new("scenarios");
     for (index, result) in results.iter().enumerate() {
-        suite.add_test_cases((result.tally.runs > 0 || !result.has_unchecked_alerts()).then(|| case(result)));
-        suite.add_test_cases(
-            result.has_unchecked_alerts().then(|| skipped(result, "alerts", ALERTS_UNCHECKED)),
-        );
-        suite.add_test_cases(result.omissions().iter().map(|(name, why)| skipped(result, name, why)));
+        suite.add_test_case(case(result));
+        let accepted =
+            result.without_pages().filter(|it| it.class == Class::Accepted && it.check != "checks");
+        suite.add_test_cases(accepted.map(|it| skipped(result, &it.check, &it.line())));
         suite.add_test_cases(result.beyond_texts().map(|(name, page)| skipped(result, &name, &page)));
         for surveyed in surveys.get(index).into_iter().flatten() {
             suite.add_test_cases(
                 surveyed.test_results().into_iter().map(|(name, failure)| of_suite(surveyed, name, failure)),
-            );
-            suite.add_test_cases(
-                surveyed.resilience.gaps.iter().map(|gap| skipped(result, "not measured", gap)),
             );
         }
     }
@@ -56,7 +53,11 @@ fn case(result: &ScenarioResult<'_>) -> TestCase {
     }
     let claims = tally.claims(result.scenario);
     if claims.iter().next().is_some() && !tally.settled() {
-        case.set_system_out(claims.table());
+        case.set_system_out(format!(
+            "{}\n\n{}",
+            result.findings.text(usize::MAX),
+            claims.short_table(usize::MAX)
+        ));
     }
     case
 }
@@ -81,7 +82,7 @@ fn skipped(result: &ScenarioResult<'_>, name: &str, why: &str) -> TestCase {
     case
 }
 
-/// The message is from the first failure. The description contains all failure pages.
+/// The message is from the first failure. The description has the reasons, and all failure pages.
 fn failed(result: &ScenarioResult<'_>, kind: NonSuccessKind) -> TestCaseStatus {
     let mut status = TestCaseStatus::non_success(kind);
     match result.counted().next() {
@@ -93,13 +94,13 @@ fn failed(result: &ScenarioResult<'_>, kind: NonSuccessKind) -> TestCaseStatus {
             status.set_message(message);
             status.set_type(first.verdict.check().to_owned());
         }
-        None => {
-            status.set_message(result.problem());
-        }
+        None => result
+            .findings
+            .iter()
+            .take(1)
+            .for_each(|it| _ = status.set_message(it.line()).set_type(it.check.clone())),
     }
-    let pages: Vec<&str> = result.counted().map(|failure| failure.page.as_str()).collect();
-    if !pages.is_empty() {
-        status.set_description(pages.join("\n\n"));
-    }
+    let pages = result.counted().map(|failure| failure.page.clone());
+    status.set_description(Vec::from_iter([result.findings.text(0)].into_iter().chain(pages)).join("\n\n"));
     status
 }

@@ -3,6 +3,7 @@
 use std::collections::BTreeMap;
 
 use crate::claims::Claims;
+use crate::findings::Finding;
 use crate::totals::BeyondGroup;
 use serde::Serialize;
 use serde_json::{Value, json};
@@ -39,11 +40,19 @@ pub fn json_lines_with(results: &[ScenarioResult<'_>], surveys: &[Option<Surveye
         let more_effects = effects.split_off(&FIRST_OF_MORE_EFFECTS);
         let line = Line {
             scenario: &result.scenario.name,
-            warnings: test.as_ref().map(|_| claims.warnings()),
+            warnings: test.as_ref().map(|_| {
+                result
+                    .findings
+                    .iter()
+                    .filter(|it| it.first_seed.is_none() || !it.is_reason())
+                    .map(|it| &it.text[..])
+                    .collect()
+            }),
             test,
             system: &result.scenario.system,
             bug: result.scenario.bug.as_deref(),
             outcome: result.outcome,
+            findings: result.findings.iter().collect(),
             claims,
             alerts_checked: result.scenario.alerts.as_ref().map(|_| result.tally.alerts_checked),
             not_checked: checks
@@ -84,12 +93,13 @@ struct Line<'r> {
     /// The test that its script has run.
     #[serde(skip_serializing_if = "Option::is_none")]
     test: Option<String>,
-    /// For a test, what has tested less than it seems to. Test runners show these sentences.
+    /// For a test, the texts of its findings that are no verdicts of runs.
     #[serde(skip_serializing_if = "Option::is_none")]
-    warnings: Option<Vec<String>>,
+    warnings: Option<Vec<&'r str>>,
     system: &'r str,
     bug: Option<&'r str>,
     outcome: Outcome,
+    findings: Vec<&'r Finding>,
     /// What the scenario claims, and what the runs have shown about each claim.
     claims: Claims,
     /// In how many runs alerts were checked, if the scenario asserts something about them.

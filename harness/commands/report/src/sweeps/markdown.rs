@@ -12,7 +12,21 @@ pub fn markdown(results: &[ScenarioResult<'_>], surveys: &[Option<Surveyed<'_>>]
         let (name, outcome) =
             (format!("`{}`", result.scenario.name), results::result(result.scenario, result.tally));
         text.extend(["## ", &inline(&name), ": ", &inline(&outcome), "\n\n"]);
-        text.extend(result.omissions().iter().map(|(_, why)| format!("{}\n\n", inline(why))));
+        for finding in result.findings.iter() {
+            text += &format!("- **{}:** {}\n", finding.class.word(), inline(&finding.line()));
+            let entry =
+                |it| format!("\nTo accept that, add this to {}:\n\n{}", result.findings.place(), fenced(it));
+            text.extend(
+                finding
+                    .known_entry
+                    .as_deref()
+                    .map(entry)
+                    .iter()
+                    .flat_map(|it| it.lines())
+                    .map(|line| format!("{}\n", format!("  {line}").trim_end())),
+            );
+        }
+        text.extend(result.findings.iter().next().map(|_| "\n"));
         text.extend(result.failures.iter().map(|failure| fenced(&failure.page) + "\n"));
         text.extend(surveys.get(index).into_iter().flatten().map(Surveyed::markdown));
     }

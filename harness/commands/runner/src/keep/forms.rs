@@ -20,13 +20,13 @@ use super::Keeping;
 use crate::exit::{ExitStatus, UsageError};
 use crate::kept::opening::{FindScenario, Opened, open};
 use crate::minimizing::{Minimizer, minimize};
-use crate::output::{print, warn_about};
+use crate::output::{advise, print};
 use crate::progress::Progress;
 use crate::single_run::SingleRun;
 use crate::{plan_file, stop};
 
-const FRAGILE: &str = "warning: this failure is too rare to guard against, so a pass will be reported as stale; keep another seed of it, or try `--effort more`";
-const NEEDS_SCENARIO: &str = "warning: this plan cannot be varied without its scenario, so a pass will be reported as stale; keep it again with `--from SCENARIO`";
+const FRAGILE: &str = "UNDECIDED: this failure is too rare to guard against, so a pass will be reported as stale; keep another seed of it, or try `--effort more`";
+const NEEDS_SCENARIO: &str = "UNDECIDED: this plan cannot be varied without its scenario, so a pass will be reported as stale; keep it again with `--from SCENARIO`";
 const NAME_SCENARIO: &str = "name its scenario with `--from SCENARIO`, or renew it while the fix is reverted";
 const REVERT_FIX: &str =
     "renew it while the fix is reverted; or delete the file, if the fix has made its situation impossible";
@@ -61,10 +61,12 @@ pub(super) enum Summary {
 }
 
 impl Exact {
+    /// Unless it `replaces` whatever the file has, that must not be a failure of another scenario.
     pub(super) fn save_with_forms(
         self,
         Minimizer { effort, jobs, .. }: Minimizer<'_>,
         file: &Path,
+        replaces: bool,
     ) -> Result<Summary, UsageError> {
         let (progress, stoppable) = (RefCell::new(Progress::new(Duration::from_secs(3))), stop::stoppable());
         let watch = |runs| {
@@ -73,6 +75,7 @@ impl Exact {
                 .show(&format!("measuring how often it fails with other timing and draws: {runs} runs"));
             !stoppable.requested()
         };
+        let scenario = self.origin.scenario.clone();
         let tuning = &Tuning {
             plan: &self.text,
             digest: self.digest,
@@ -84,6 +87,10 @@ impl Exact {
         match if self.digest.is_some() { self.kept.make_forms(tuning) } else { self.kept.refit(tuning) } {
             _ if stoppable.requested() => Ok(Summary::Stopped),
             Ok(Renewed::Written(written)) => {
+                // Another command may have kept its failure under this name meanwhile.
+                if origin_in(file).is_some_and(|it| it.scenario != scenario) && !replaces {
+                    return Err(contains_another(file));
+                }
                 plan_file::save(file, &written.text).map(|()| Summary::Saved(written))
             }
             Ok(Renewed::Fails(run)) => Ok(Summary::Fails(run)),
@@ -98,8 +105,12 @@ impl Summary {
         match self {
             Summary::Saved(Written { forecast, is_fragile, needs_scenario, .. }) => {
                 print(out, &format!("{head}\n measured {forecast}"))?;
-                let warning = if *needs_scenario { NEEDS_SCENARIO } else { FRAGILE };
-                if *is_fragile { print(out, warning) } else { Ok(()) }.map(|()| ExitStatus::Ok)
+                let doubt = if *needs_scenario { NEEDS_SCENARIO } else { FRAGILE };
+                if *is_fragile {
+                    print(out, doubt).map(|()| ExitStatus::Undecided)
+                } else {
+                    Ok(ExitStatus::Ok)
+                }
             }
             Summary::Migrated(counts) => print(out, &format!("{head}: {counts}")).map(|()| ExitStatus::Ok),
             Summary::Stopped => print(out, "stopped, and nothing was kept").map(|()| ExitStatus::Undecided),
@@ -126,13 +137,13 @@ impl Keeper<'_> {
 
     /// Opens the text of a plan. `former` is the file from which it was made.
     pub(super) fn open(&self, source: &Source, former: Option<&Path>) -> Result<(Kept, Origin), UsageError> {
-        let of_former = || KeptFile::read(&Source::open(former?).ok()?).ok()??.origin;
+        let of_former = || origin_in(former?);
         let Opened { kept, origin, missing } =
             open(self.registry, source, self.origin.clone().or_else(of_former), self.find)?;
         let warning = missing.map(|why| {
             format!("{why}, so it follows no settings, and its forms are weaker; name it with --from")
         });
-        warn_about(&source.file, warning.as_slice());
+        advise(&source.file, warning.as_slice());
         Ok((kept, origin))
     }
 
@@ -146,19 +157,21 @@ impl Keeper<'_> {
         files: &[PathBuf],
         out: &mut dyn Write,
     ) -> Result<ExitStatus, UsageError> {
-        let mut errors = Vec::new();
+        let (mut errors, mut status) = (Vec::new(), ExitStatus::Ok);
         for file in files {
             match self.renew_file(minimizer, file) {
                 Ok(None) => print(out, &format!(" kept     {}: it needs no renewal", file.display()))?,
                 Ok(Some(Summary::Stopped)) => return Summary::Stopped.print("", out),
-                Ok(Some(summary)) => drop(summary.print(&format!(" renewed  {}", file.display()), out)?),
+                Ok(Some(summary)) => {
+                    status = status.max(summary.print(&format!(" renewed  {}", file.display()), out)?)
+                }
                 Err(error) => errors.push(error.to_string()),
             }
         }
         if files.is_empty() {
             print(out, "there are no kept failures to renew")?;
         }
-        if errors.is_empty() { Ok(ExitStatus::Ok) } else { Err(UsageError::new(errors.join("\n"))) }
+        if errors.is_empty() { Ok(status) } else { Err(UsageError::new(errors.join("\n"))) }
     }
 
     fn renew_file(&self, minimizer: Minimizer<'_>, file: &Path) -> Result<Option<Summary>, UsageError> {
@@ -210,7 +223,7 @@ impl Keeper<'_> {
                     true => present()?,
                     false => comments.clone() + &kept.exact.case.file(Seed(0)).map_err(in_file)?,
                 };
-                Exact { kept, origin, text, digest }.save_with_forms(minimizer, file)?
+                Exact { kept, origin, text, digest }.save_with_forms(minimizer, file, true)?
             }
         };
         let Summary::Fails(FailedRun { case, .. }) = summary else { return Ok(Some(summary)) };
@@ -226,9 +239,20 @@ impl Keeper<'_> {
         let text = comments + &minimized.file;
         let (kept, origin) = self.open(&Source::new(&source.file, &text), Some(file))?;
         Exact { kept, origin, text, digest: Some(minimized.report.digest) }
-            .save_with_forms(minimizer, file)
+            .save_with_forms(minimizer, file, true)
             .map(Some)
     }
+}
+
+fn origin_in(file: &Path) -> Option<Origin> {
+    KeptFile::read(&Source::open(file).ok()?).ok()??.origin
+}
+
+pub(super) fn contains_another(file: &Path) -> UsageError {
+    UsageError::new(format!(
+        "`{}` contains another failure; choose another name with --name, or delete the file",
+        file.display()
+    ))
 }
 
 fn error(file: &Path, problem: &Problem) -> UsageError {

@@ -2,20 +2,20 @@
 
 use std::path::Path;
 
+use stormglass_core::finding::Sign;
 use stormglass_core::random::Seed;
 use stormglass_explore::keep::{Evidence, FailedRun, Kept, Tested};
 use stormglass_explore::{Case, Report, audited};
 use stormglass_files::Source;
 use stormglass_plan::problem::Problem;
 use stormglass_plan::scenario::{Expect, Scenario};
-use stormglass_report::coverage::Checked;
 use stormglass_report::failure::{Failure, failure_page};
 
 use super::opening::{FindScenario, Opened, open};
 use super::{missing_violation, unchecked};
 use crate::exit::ExitStatus;
 use crate::invocation::{extended, failures_folder};
-use crate::output::{announce, warn_about};
+use crate::output::{advise, announce};
 use crate::single_run::checks_of;
 use crate::{Console, files, plan_file, progress};
 
@@ -33,8 +33,6 @@ pub struct Passed {
     /// What its runs have shown, if they have tested what it was kept for and there is anything to say.
     pub evidence: Option<String>,
 
-    /// Whether other warnings were printed.
-    pub has_warned: bool,
     /// If its runs have not tested what it was kept for: the page that says so.
     pub undecided: Option<String>,
 }
@@ -46,14 +44,14 @@ impl Passed {
         Some(format!(" kept     {}: {}", file.display(), self.evidence.as_ref()?))
     }
 
-    /// Prints the evidence, even if the test runner captures the output. Returns whether there was no warning.
+    /// Prints the evidence, even if the test runner captures the output.
     ///
     /// # Errors
     /// If it is undecided.
-    pub fn in_test(&self, file: &Path) -> Result<bool, String> {
+    pub fn in_test(&self, file: &Path) -> Result<(), String> {
         self.undecided.clone().map_or(Ok(()), Err)?;
         self.text(file).iter().for_each(|text| announce(text));
-        Ok(!self.has_warned)
+        Ok(())
     }
 }
 
@@ -71,12 +69,12 @@ pub fn judge(
 
     let Opened { kept, missing, .. } =
         open(console.registry, &source, None, find).map_err(|error| error.to_string())?;
-    warn_about(&source.file, kept.exact.case.warnings());
+    advise(&source.file, kept.exact.case.warnings());
     let missing = missing.filter(|_| kept.file.as_ref().is_some_and(|it| it.origin.is_some()));
     let missing = missing.map(|why| {
         format!("{why}, so it runs with the settings that it was kept with; correct its line `origin`")
     });
-    warn_about(&source.file, missing.as_slice());
+    advise(&source.file, missing.as_slice());
     let Some(expect) = &kept.exact.expect else {
         let problem = Problem::new("expect", "the expected result is missing")
             .expected("`expect = \"ok\"`, or `expect = { violated-by = [\"…\"] }` with a planted bug")
@@ -84,8 +82,7 @@ pub fn judge(
         return Err(source.diagnose(&problem).to_string());
     };
     let judge = Judge::new(console, file, &source, &kept, page)?;
-    let passed = if expect.is_ok() { judge.must_pass() } else { judge.must_fail(expect) }?;
-    Ok(Passed { has_warned: passed.has_warned || missing.is_some(), ..passed })
+    if expect.is_ok() { judge.must_pass() } else { judge.must_fail(expect) }
 }
 
 /// Goes on after the exact run of a plan of an older model has passed. Returns what further runs have shown, and their result.
@@ -109,7 +106,7 @@ pub(crate) fn beyond_exact_run(
             ExitStatus::Undecided,
         ));
     }
-    warn_about(&source.file, missing.as_slice());
+    advise(&source.file, missing.as_slice());
     let judge = Judge::new(console, file, &source, &kept, failure_page)?;
     let tested = judge.test();
     let (case, name) = match &tested {
@@ -161,12 +158,19 @@ impl<'j> Judge<'j> {
             if !report.verdict.is_ok() {
                 return Err(self.page(exact, report, self.file, &[MUST_PASS, HAS_A_COPY].concat()));
             }
-            let mut warnings = unchecked(&report);
-            if exact.is_costly() {
-                warnings.extend(Checked::in_run(&report).warnings());
+            let outdated = report.counts.notes.iter().filter(|(note, _)| note.sign == Sign::OutdatedPlan);
+            let doubts = Vec::from_iter(
+                unchecked(&report).into_iter().chain(outdated.map(|(note, _)| note.sentence())),
+            );
+            // Otherwise its further runs decide.
+            if !doubts.is_empty() && !self.kept.has_further_runs() {
+                let why = doubts.join("\n          ");
+                passed.undecided = Some(format!(
+                    "UNDECIDED {}: it passes, but\n          {why}{}",
+                    self.file.display(),
+                    self.renewal()
+                ));
             }
-            warn_about(&self.file.display().to_string(), &warnings);
-            passed.has_warned = !warnings.is_empty();
         }
         if !self.kept.has_further_runs() {
             return Ok(passed);

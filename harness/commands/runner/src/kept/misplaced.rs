@@ -9,7 +9,7 @@ use crate::output::count;
 /// The first words of a file that `keep` has written.
 const TITLE: &str = "# Kept from ";
 
-/// If `folder` has no plans, a warning for each folder that may be `folder` with another name, and has kept plans that `belong` in it.
+/// If `folder` has no plans, a sentence for each folder that may be `folder` with another name, and has kept plans that `belong` in it.
 pub fn near(folder: &Path, belong: impl Fn(&Path, &Source) -> bool) -> Vec<String> {
     if !plans_in(folder).is_empty() {
         return Vec::new();
@@ -17,16 +17,16 @@ pub fn near(folder: &Path, belong: impl Fn(&Path, &Source) -> bool) -> Vec<Strin
     let is_misplaced = |file: &&PathBuf| {
         Source::open(file).is_ok_and(|plan| plan.text.starts_with(TITLE) && belong(file, &plan))
     };
-    let warning = |other: PathBuf| {
+    let sentence = |other: PathBuf| {
         let plans = plans_in(&other).iter().filter(is_misplaced).count();
-        (plans > 0).then(|| warning(&other, plans, &format!("kept plans belong in `{}`", folder.display())))
+        (plans > 0).then(|| not_run(&other, plans, &format!("kept plans belong in `{}`", folder.display())))
     };
-    renamed(folder).into_iter().filter_map(warning).collect()
+    renamed(folder).into_iter().filter_map(sentence).collect()
 }
 
-/// The warning that nothing runs the plans at this path.
-pub fn warning(path: &Path, plans: usize, advice: &str) -> String {
-    format!("warning: {} in `{}` NOT RUN: {advice}", count(plans, "kept plan"), path.display())
+/// The sentence that nothing runs the plans at this path.
+pub fn not_run(path: &Path, plans: usize, advice: &str) -> String {
+    format!("{} in `{}` NOT RUN: {advice}", count(plans, "kept plan"), path.display())
 }
 
 /// The TOML files under a folder. One that cannot be read has none.

@@ -13,28 +13,17 @@ use stormglass_files::Source;
 use super::{KEPT, test_name};
 use crate::files::stem;
 use crate::invocation::{targets_named, test_binary};
-use crate::kept::misplaced::{self, entries, plans_in, warning};
+use crate::kept::misplaced::{self, entries, not_run, plans_in};
 use crate::plan_file::is_toml;
 
 /// It is set in a process that was started only to list its tests.
 const LISTING: &str = "STORMGLASS_LISTING";
 
-const DENY_STALE: &str = "STORMGLASS_DENY_STALE";
-
 /// The shortest fixed text with which a format string counts as the origin of a name.
 const MIN_FIXED_TEXT: usize = 3;
 
-/// Whether the environment makes plans without a test an error.
-pub(super) fn are_errors() -> Result<bool, String> {
-    match &*env::var_os(DENY_STALE).unwrap_or_default().to_string_lossy() {
-        "" | "0" | "false" => Ok(false),
-        "1" | "true" => Ok(true),
-        other => Err(format!("{DENY_STALE} is `{other}`, but must be 1 or 0")),
-    }
-}
-
-/// A warning for each entry of the folder of kept plans that belongs to no test.
-pub(super) fn warnings() -> Vec<String> {
+/// A sentence for each entry of the folder of kept plans that belongs to no test.
+pub(super) fn all() -> Vec<String> {
     if env::var_os(LISTING).is_some() {
         // This program has its own `main`, which ignores `--list`.
         process::exit(1);
@@ -48,22 +37,23 @@ pub(super) fn warnings() -> Vec<String> {
         let has_unlisted_tests =
             targets_named(target).is_none_or(|count| count > usize::from(listed.is_some()));
         listed.is_some_and(|tests| tests.iter().any(|name| is_folder_of(test, name)))
+            || defines_test(&sources, test)
             || has_unlisted_tests && mentions_test(&sources, test)
             || names_scenario(&sources, folder)
     };
     let orphan = |path: &Path| {
         let name = path.file_name()?.to_string_lossy();
         if path.is_file() {
-            return is_toml(&name).then(|| warning(path, 1, "move the file into the folder of its test"));
+            return is_toml(&name).then(|| not_run(path, 1, "move the file into the folder of its test"));
         }
         let plans = plans_in(path).len();
         let advice =
             "no test has this name; rename the folder to CRATE.MODULE.TEST after its test, or delete it";
-        (plans > 0 && !has_test(&name)).then(|| warning(path, plans, advice))
+        (plans > 0 && !has_test(&name)).then(|| not_run(path, plans, advice))
     };
-    let mut warnings: Vec<String> = entries(Path::new(KEPT)).iter().filter_map(|path| orphan(path)).collect();
-    warnings.extend(misplaced::near(Path::new(KEPT), is_of_plain_test));
-    warnings
+    let mut all: Vec<String> = entries(Path::new(KEPT)).iter().filter_map(|path| orphan(path)).collect();
+    all.extend(misplaced::near(Path::new(KEPT), is_of_plain_test));
+    all
 }
 
 /// All tests of this program, also those that are filtered out or ignored; `None` if it cannot list them.
@@ -86,6 +76,14 @@ fn is_folder_of(folder: &str, test: &str) -> bool {
 
 fn is_number(text: &str) -> bool {
     text.parse::<u32>().is_ok()
+}
+
+/// Whether the code has the function of the test, which a feature or a platform may leave out of this program.
+fn defines_test(sources: &str, test: &str) -> bool {
+    let mut path = test.split('.').filter(|word| !is_number(word));
+    path.next_back().is_some_and(|name| sources.contains(&format!("fn {name}(")))
+        && path.all(|module| sources.contains(&format!("mod {module}")))
+        && sources.contains("#[cfg(")
 }
 
 /// Whether the code has a word of the test's path. A macro may have generated the others.

@@ -9,6 +9,8 @@ use crate::random::CausalId;
 pub struct ViolationDetails {
     /// Which rule of the check is broken, such as one assertion. It is equal in all runs that fail in this way, and is compared exactly.
     pub rule: Option<String>,
+    /// The rule with what went wrong, if that is all that an entry of `known` must name. Otherwise the entry needs a pattern.
+    pub finding: Option<String>,
     /// The place in the tested code: `at src/node.rs:42`.
     pub place: Option<String>,
     /// What it is about. `None` if the summary is a message of the user, of which the check knows nothing.

@@ -7,7 +7,6 @@ use stormglass_plan::scenario::Scenario;
 use stormglass_plan::workload::Workload;
 use stormglass_programs::Requirement;
 use stormglass_programs::closures::{TEST_PROGRAM, TestCode, packages_in, subject_of_test};
-use stormglass_runner::test_sweep::warn_about;
 use stormglass_sim::{Registry, testing};
 use toml::{Table, Value};
 
@@ -50,13 +49,6 @@ pub(in crate::hosts) fn supervise(
     scenario.workload = scenario.workload.as_ref().map(wrap);
     if let Err(error) = stormglass_programs::unpack(&packages_in(&scenario.params), &mut io::sink()) {
         panic!("this test was NOT RUN: {error}");
-    }
-    if checks.monitors.is_empty() && closures.clients.is_empty() && closures.script.is_none() {
-        warn_about(
-            &scenario,
-            &["without a client, a script or a monitor, a host that never reaches its assertions passes"
-                .to_owned()],
-        );
     }
 
     let calls =

@@ -107,6 +107,8 @@ fn clone(call: &mut Call<'_>, arguments: &CloneArguments, descriptor_at: u64) ->
     thread.id_address = if has(libc::CLONE_CHILD_CLEARTID) { arguments.child_id } else { 0 };
     (thread.scheduling, thread.sequences) =
         (caller.scheduling, if has(CLONE_VM) { 0 } else { caller.sequences });
+    thread.is_early = !os.tasks.has_accepted;
+    os.tasks.counts.begun += u64::from(is_thread);
     os.tasks.threads.insert(id, thread);
     if !is_thread {
         copy_process(call, id, flags & 0xff);

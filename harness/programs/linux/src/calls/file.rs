@@ -237,7 +237,13 @@ pub(super) fn write_bytes(
 fn sync_file(call: &mut Call<'_>, id: FileId, scope: &Scope) -> Outcome {
     let inode = call.open(id).inode.ok_or(Errno::EINVAL)?;
     let fs = &call.os.fs;
-    if call.os.config.has_disk && fs.inode(inode).place == Place::Memory && fs.inode(inode).links > 0 {
+    // Such a file is of no use after a reboot.
+    let is_lock = || [".lock", ".pid"].iter().any(|end| fs.path_text(inode).ends_with(end));
+    if call.os.config.has_disk
+        && fs.inode(inode).place == Place::Memory
+        && fs.inode(inode).links > 0
+        && !is_lock()
+    {
         let folder = Some(fs.volume_of(inode))
             .filter(|&root| root != crate::fs::ROOT)
             .unwrap_or_else(|| fs.top_folder(inode));

@@ -310,6 +310,7 @@ fn accept(call: &mut Call<'_>, id: FileId, address_at: u64, len_at: u64, flags: 
         other => other?,
     };
     call.os.files.changes += 1;
+    call.os.tasks.has_accepted = true;
     let descriptor = call.install_object(object, flags)?;
     Ok(address.write(call, address_at, len_at).map(|()| descriptor)?)
 }

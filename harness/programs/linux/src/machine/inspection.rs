@@ -28,6 +28,12 @@ impl Machine {
         stacks::stuck(&self.os)
     }
 
+    /// How many threads have begun and ended since the boot.
+    #[must_use]
+    pub const fn thread_counts(&self) -> crate::ThreadCounts {
+        self.os.tasks.counts
+    }
+
     /// The id of each process with the name of its program, the oldest first.
     #[must_use]
     pub fn processes(&self) -> Vec<(i32, String)> {

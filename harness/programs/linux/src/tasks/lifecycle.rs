@@ -16,6 +16,8 @@ pub(crate) fn end_thread(os: &mut Os, id: Id, status: u8) {
         return end_process(os, process, Exit::Status(status));
     }
     futex::announce_exit(&mut os.tasks, id);
+    os.tasks.counts.ended += 1;
+    os.tasks.counts.ended_early += u64::from(os.tasks.thread(id).is_early);
     remove_thread(os, id).exit();
 }
 

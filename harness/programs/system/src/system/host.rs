@@ -19,6 +19,7 @@ mod placeholders;
 mod prepared;
 pub(crate) mod shell;
 pub(crate) mod stack_state;
+pub(crate) mod thread_log;
 mod told;
 pub(crate) mod triggers;
 mod wiretap;

@@ -16,6 +16,7 @@ mod tries;
 
 use std::sync::{Arc, Mutex, OnceLock, PoisonError};
 
+use stormglass_core::finding::Note;
 use stormglass_core::time::Time;
 use stormglass_explore::resilience::{Experiment, Resilience};
 use stormglass_explore::survey::{Conducted, Lab, Survey};
@@ -35,8 +36,10 @@ pub(crate) type Observe = fn(&mut dyn Simulation) -> Option<Observed>;
 pub(crate) struct Notes {
     /// What was guessed.
     pub(crate) guesses: Vec<String>,
-    /// What cannot be measured.
+    /// Why a stack has no users.
     pub(crate) gaps: Vec<String>,
+    /// What no run can exercise.
+    pub(crate) untested: Vec<Note>,
 }
 
 pub(crate) struct StackSurvey {
@@ -132,7 +135,7 @@ impl Survey for StackSurvey {
             }
             None => self.run(lab, design, setting),
         };
-        let (Run { setting, report, observed }, mut warnings) = self.confirm(lab, design, first);
+        let (Run { setting, report, observed }, mut figures) = self.confirm(lab, design, first);
         let verdict = report.host_names.verdict(&report.verdict);
         let (mut measured, mut tests, mut story) = Default::default();
         if let Some(observed) = observed {
@@ -141,10 +144,10 @@ impl Survey for StackSurvey {
             if let Some((measured, fault)) = Option::zip(measured.as_mut(), setting.fault.as_ref()) {
                 measured.unavailable = observed.visits.unavailable(&(fault.at..fault.until));
             }
-            warnings.extend(observed.findings.warnings);
+            figures.extend(observed.findings.figures);
         }
         let (seed, kind, title) = (report.seed, setting.kind.clone(), setting.title.clone());
-        let experiment = Experiment { seed, kind, title, verdict, measured, tests, warnings, story };
+        let experiment = Experiment { seed, kind, title, verdict, measured, tests, figures, story };
         Some(Conducted { plan: setting.plan(&design.calm), report, experiment })
     }
 }

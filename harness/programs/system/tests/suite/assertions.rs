@@ -187,7 +187,7 @@ fn a_checker_of_the_user_reads_the_history() {
 }
 
 #[test]
-fn records_that_are_moved_into_place_cause_a_warning() {
+fn records_that_are_moved_into_place_are_a_doubt() {
     let report = asserting("echo '{}' > new; mv new sdk.jsonl");
-    assert!(report.counts.cases.iter().any(|(text, _)| text.contains("assertions do not see")));
+    assert!(report.counts.notes.iter().any(|(note, _)| note.text.contains("assertions do not see")));
 }

@@ -82,7 +82,7 @@ fn a_refused_operation_is_tried_on_the_next_node() {
     let rule = "answers = [{ status = 503, means = 'fail' }]\nchoose = 'random'\n";
     assert_all_ok(&http(2, "refuse", rule));
     let once = http(2, "refuse", &format!("{rule}retry = false"));
-    assert!(once.verdict.is_ok() && once.succeeded < once.invoked * 3 / 4, "{}", once.verdict);
+    assert!(once.verdict.check() == "recovers" && once.succeeded < once.invoked * 3 / 4, "{}", once.verdict);
 }
 
 #[test]

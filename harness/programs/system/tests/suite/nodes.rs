@@ -297,8 +297,8 @@ fn a_helper_process_does_not_hide_the_end_of_a_server() {
         (format!("sleep 99 & {} &", server("pass")), Some("nothing listens on the port 80")),
         (format!("{} & (sleep 2; exit 1) &", server("time.sleep(99)")), Some("exits with status 1")),
         (format!("sleep 1 & {} &", server("time.sleep(99)")), None),
-        // A program that still runs looks after its own processes.
-        (format!("({} &); sleep 99", server("raise SystemExit(1)")), None),
+        // A program that still runs looks after its own processes, but must open its port again.
+        (format!("({} &); sleep 99", server("raise SystemExit(1)")), Some("has closed all its ports")),
     ] {
         let report = run(&format!("[program.db]\nnodes = 1\ncommand = ['sh', '-c', \"{script}\"]"));
         let summary = report.verdict.violation().map(|violation| &violation.summary);

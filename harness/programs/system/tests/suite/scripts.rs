@@ -123,14 +123,14 @@ fn a_cancelled_wait_does_not_fail_the_script() {
 }
 
 #[test]
-fn an_abandoned_wait_causes_a_warning() {
+fn an_abandoned_wait_is_a_doubt() {
     let report = run(&counters(), "s --at test.sh:1 log db never & sleep 1");
     assert!(
         report
             .counts
-            .cases
+            .notes
             .iter()
-            .any(|(text, _)| text.contains("has ended before its wait at test.sh:1 did"))
+            .any(|(note, _)| note.text.contains("has ended before its wait at test.sh:1 did"))
     );
 }
 

@@ -90,7 +90,11 @@ fn a_policy_allows_exits_after_a_fault_but_no_crashes() {
         let report = run(&(fault.to_owned() + &shell("db", &once(end), &format!("{keys}\n{HEALTH}"))));
         assert_eq!(violated(&report), expected, "{end} {keys}");
         assert_eq!(
-            report.counts.cases.iter().any(|(text, _)| text.contains("only `restart` has brought it back")),
+            report
+                .counts
+                .notes
+                .iter()
+                .any(|(note, _)| note.text.contains("only `restart` has brought it back")),
             expected.is_empty(),
             "{end} {keys}"
         );

@@ -131,9 +131,9 @@ fn a_driver_without_a_timeout_learns_that_its_server_has_lost_power() {
 }
 
 #[test]
-fn drivers_that_only_hang_cause_a_warning() {
+fn drivers_that_only_hang_are_a_doubt() {
     for (script, warns) in [("sleep 999", true), ("true", false)] {
         let report = run(&with_commands("", &[("a/parallel_driver_1", script), ("a/eventually_1", "true")]));
-        assert_eq!(report.counts.cases.iter().any(|(text, _)| text.contains("does it hang?")), warns);
+        assert_eq!(report.counts.notes.iter().any(|(note, _)| note.text.contains("does it hang?")), warns);
     }
 }

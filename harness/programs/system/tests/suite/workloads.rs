@@ -47,7 +47,7 @@ fn each_mistake_violates_its_own_check() {
         ("set", "forgets", "", "adds-are-kept"),
         ("set", "lags", "workload.set.reads = '50%'", "adds-are-kept"),
         ("set", "repeats", "", "adds-happen-once"),
-        ("set", "denies", "", "adds-happen-once"),
+        ("set", "denies", "checks = ['-recovers']", "adds-happen-once"),
         ("set", "forgets", "params.eventual = true", "converges"),
         ("counter", "repeats", "", "counter"),
         ("counter", "forgets", "params.eventual = true", "converges"),

@@ -4,7 +4,8 @@ use std::fmt;
 use std::panic::Location;
 
 use stormglass_core::counts::Counts;
-use stormglass_core::coverage::{Coverage, WARNED};
+use stormglass_core::coverage::Coverage;
+use stormglass_core::finding::Sign;
 use stormglass_core::prelude::*;
 use stormglass_core::verdict::{ViolationDetails, describe_location};
 use stormglass_plan::script::{ABOUT, CHECK, TASKS_LEFT};
@@ -76,7 +77,7 @@ impl<S: System<Event = Event>> Monitor<S> for ScriptMonitor {
 
     fn add_counts(&self, counts: &mut Counts) {
         if self.leaves_tasks {
-            Coverage::new(WARNED, 0, 1).add_to(TASKS_LEFT, counts);
+            Sign::OpenTask.note(CHECK, TASKS_LEFT).add_to(counts);
         }
     }
 }

@@ -32,7 +32,13 @@ pub(crate) fn add(trial: &Trial, report: &mut Report, can_list: bool) {
     let mut needs_of = |verdict| runs.needs(trial, &Symptom::of(verdict));
     let mut diagnosis =
         Diagnosis { needs: needs_of(&report.verdict), known: Vec::new(), translated: Vec::new() };
-    let target = Target::of(trial);
+    let target = match trial.setup.written.is_compose {
+        true => Target::ComposeFile,
+        false if trial.plan.params.contains_key("test") && trial.system.facts().has_operating_system => {
+            Target::Test
+        }
+        false => Target::Scenario,
+    };
     let can_list = can_list && (cfg!(feature = "command") || target == Target::Test);
     let checks = if can_list { trial.setup.subject.checks() } else { Vec::new() };
     for verdict in report.verdicts.iter().filter(|it| checks.iter().any(|check| check.name == it.check())) {
@@ -42,7 +48,8 @@ pub(crate) fn add(trial: &Trial, report: &mut Report, can_list: bool) {
         let named = trial.host_names().verdict(verdict);
         let named = named.violation().filter(|_| accused(violation).len() == 1);
         let needs = needs_of(verdict).hazards;
-        let entry = |target| known_entry::text(named.unwrap_or(violation), details, &needs, target);
+        let entry = known_entry::of(named.unwrap_or(violation), details, needs, &report.hit);
+        let entry = |target: Target| target.text(&entry);
         if !diagnosis.known.contains(&entry(Target::Scenario)) {
             diagnosis.known.push(entry(Target::Scenario));
             diagnosis.translated.extend((target != Target::Scenario).then(|| entry(target)));

@@ -1,64 +1,109 @@
-//! Writes the entry of `[[known]]` that accepts one violation, and as few others as possible.
+//! Writes the entry of `known` that accepts one finding, and as few others as possible.
 //!
-//! Its pattern has the summary, and the line of a log that best names the cause. Only what differs between runs is left open: numbers, times and ids.
+//! A violation without a stated identity gets a pattern, which has the summary, and the line of a log that best names the cause. Only what differs between runs is left open: numbers, times and ids.
 
 use stormglass_core::verdict::{Violation, ViolationDetails};
 use stormglass_plan::hazard::Hazard;
+use stormglass_plan::scenario::KnownFailure;
 use stormglass_plan::secrets;
 use stormglass_subject::log_lines::stable_words;
+use toml::Table;
 use toml::Value;
 
-use crate::prepare::{Trial, WHOLE_MESSAGE};
+use crate::prepare::WHOLE_MESSAGE;
 
 /// A pattern ends after this many characters of its line, so that its automaton stays small.
 const LONGEST: usize = 240;
 
-/// The kind of file into which the user pastes an entry.
-#[derive(Clone, Copy, PartialEq, Eq)]
-pub(super) enum Target {
+/// The kind of project into which the user pastes an entry.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Target {
+    /// The file of a scenario.
     Scenario,
+    /// A Compose file.
     ComposeFile,
-    /// A test with `Hosts`.
+    /// A test with `Sim` or `Hosts`.
     Test,
+    /// A scenario that is built in Rust.
+    Builder,
 }
 
 impl Target {
-    pub(super) fn of(trial: &Trial) -> Target {
-        let plan = &trial.plan;
-        match trial.system.facts().has_operating_system {
-            true if plan.params.contains_key("test") => Target::Test,
-            true if plan.scenario.starts_with("compose/") && plan.params.contains_key("stack") => {
+    /// The kind of the scenario or plan with this name, system and settings.
+    #[must_use]
+    pub fn of(name: &str, system: &str, params: &Table) -> Target {
+        let has_programs = params.contains_key("program");
+        match () {
+            () if system == "sim" || has_programs && params.contains_key("test") => Target::Test,
+            () if has_programs && name.starts_with("compose/") && params.contains_key("stack") => {
                 Target::ComposeFile
             }
-            _ => Target::Scenario,
+            () => Target::Scenario,
+        }
+    }
+
+    /// Where an entry belongs.
+    #[must_use]
+    pub const fn place(self) -> &'static str {
+        match self {
+            Target::Scenario => "the end of the scenario",
+            Target::ComposeFile => "the list `known` under `x-stormglass` in the Compose file",
+            Target::Test => "the test",
+            Target::Builder => "the scenario",
+        }
+    }
+
+    /// An entry, without a newline at the end.
+    #[must_use]
+    pub fn text(self, entry: &KnownFailure) -> String {
+        let KnownFailure { check, finding, pattern, after, place, needs, link, .. } = entry;
+        let keys = [
+            ("check", Some(Value::from(&check[..]))),
+            ("finding", finding.as_deref().map(Value::from)),
+            ("pattern", (!pattern.is_empty()).then(|| pattern[..].into())),
+            ("after", (!after.is_empty()).then(|| after.clone().into())),
+            ("place", place.as_deref().map(Value::from)),
+            ("needs", Value::try_from(needs).ok().filter(|_| !needs.is_empty())),
+            ("link", Some(link[..].into())),
+        ];
+        let line = |(key, value): (&str, Option<Value>)| match self {
+            Target::ComposeFile => Some(format!("{key}: {}", yaml(&value?))),
+            _ => Some(format!("{key} = {}", value?)),
+        };
+        let lines = Vec::from_iter(keys.into_iter().filter_map(line));
+        let call = finding
+            .as_ref()
+            .filter(|_| lines.len() == 3)
+            .map(|it| format!(".accept({check:?}, {it:?}, {link:?})"));
+
+        match (self, call) {
+            (Target::Builder, Some(call)) => call,
+            (Target::Test, Some(call)) => format!("sim.scenario(|it| it{call});"),
+            (Target::Test, None) => format!("sim.known(r##\"\n  {}\n\"##);", lines.join("\n  ")),
+            (Target::ComposeFile, _) if pattern.is_empty() => format!("- {{ {} }}", lines.join(", ")),
+            (Target::ComposeFile, _) => format!("- {}", lines.join("\n  ")),
+            (Target::Scenario | Target::Builder, _) => format!("[[known]]\n{}", lines.join("\n")),
         }
     }
 }
 
-/// The entry, without a newline at the end.
-pub(super) fn text(
+/// The entry for a violation. `hit` has the services whose faults have shown it.
+pub(super) fn of(
     violation: &Violation,
     details: &ViolationDetails,
-    needs: &[Hazard],
-    target: Target,
-) -> String {
-    let keys = [
-        ("check", Some(Value::from(&violation.check[..]))),
-        ("pattern", Some(pattern(violation, details).into())),
-        ("place", details.place.as_deref().map(Value::from)),
-        ("needs", Value::try_from(needs).ok().filter(|_| !needs.is_empty())),
-        ("link", Some("where this bug is described".into())),
-    ];
-    let line = |(key, value): (&str, Option<Value>)| match target {
-        Target::ComposeFile => Some(format!("{key}: {}", yaml(&value?))),
-        _ => Some(format!("{key} = {}", value?)),
-    };
-    let lines = Vec::from_iter(keys.into_iter().filter_map(line));
-    match target {
-        Target::Scenario => format!("[[known]]\n{}", lines.join("\n")),
-        Target::ComposeFile => format!("- {}", lines.join("\n  ")),
-        Target::Test => format!("sim.known(r##\"\n  {}\n\"##);", lines.join("\n  ")),
+    needs: Vec<Hazard>,
+    hit: &[String],
+) -> KnownFailure {
+    let mut entry = KnownFailure::of(&violation.check, "", "where this bug is described");
+    entry.finding = details.finding.as_deref().map(|it| secrets::masked(it).into_owned());
+    if entry.finding.is_none() {
+        entry.pattern = pattern(violation, details);
     }
+    if !needs.is_empty() {
+        entry.after = hit.to_vec();
+    }
+    (entry.place, entry.needs) = (details.place.clone(), needs);
+    entry
 }
 
 /// Compose would take a single `$` for the start of a variable. A list of plain words is the same in TOML and YAML.

@@ -46,7 +46,7 @@ impl Repeatable for Trial {
         let described = self.as_run(scripted.as_deref());
         let (plan, mut judged) = (&*described.plan, described.judge(run, self));
         let failures = judged.verdicts.len();
-        known::remove(self, &mut judged.verdicts, &mut judged.run.counts);
+        known::remove(self, &mut judged);
         let is_accepted = judged.verdicts.len() < failures;
         evidence::record(&described, &mut judged, is_accepted);
         let JudgedRun { mut run, outline, verdicts, measures, expected_loss, .. } = judged;
@@ -96,6 +96,7 @@ impl Repeatable for Trial {
         let (operations, measures) = (outline.operations(), measures.filter(|_| self.setup.measures));
         Ok(Report {
             seed: self.seed(),
+            hit: if verdict.is_ok() { Vec::new() } else { known::named_hit(self, &run) },
             digest: run.digest,
             stats: run.stats,
             invoked: operations.len(),

@@ -6,13 +6,15 @@ use stormglass_availability::LeadershipChange;
 use stormglass_core::counts::Counts;
 use stormglass_core::coverage::Coverage;
 use stormglass_core::evidence::{Finding, Topic};
+use stormglass_core::time::Time;
 use stormglass_core::verdict::Verdict;
 use stormglass_plan::kind::Kind;
 use stormglass_subject::incidents::{Incident, incidents};
 use stormglass_subject::judge::RECOVERS;
 use stormglass_subject::missing_writes::count_reads;
+use stormglass_subject::recovers::errors;
 use stormglass_subject::service_counts::{SERVICE_CHECKS, SERVICE_JOBS, SERVICE_MEMBERS};
-use stormglass_subject::{EVERY_KIND, FinishedRun, WARNED};
+use stormglass_subject::{EVERY_KIND, FinishedRun};
 
 use super::{JudgedRun, VACUITY};
 use crate::prepare::Trial;
@@ -51,8 +53,11 @@ pub(crate) fn record(trial: &Trial, judged: &mut JudgedRun, is_accepted: bool) {
             Topic::Assertion.claim(rule, &mut counts).add(Finding::Violated, trial.own_seed().0, "");
         }
     }
-    for weakness in &trial.setup.written.weaknesses {
-        Coverage::new(WARNED, 0, 1).add_to(weakness, &mut counts);
+    trial.setup.written.notes.iter().for_each(|note| note.clone().add_unless(false, &mut counts));
+    if trial.is_enabled(RECOVERS.name) && trial.setup.subject.has_requests {
+        // Only a test has no other place for what its clients see during the faults.
+        let is_test = trial.plan.system == "sim" || trial.plan.params.contains_key("test");
+        errors::count(outline, if is_test { Time::ZERO } else { trial.plan.timeline.settle }, &mut counts);
     }
     count_services(trial, judged, &mut counts);
     let own = &mut judged.run.counts;

@@ -1,11 +1,10 @@
-//! Takes the violations that a scenario lists as known out of the verdicts of a run, and counts them.
+//! Takes the violations and doubts that a scenario lists as known out of the verdicts of a run, and counts them.
 //!
 //! Most checks report only their first violation. A known failure can then hide a later one of the same check, so such a run is never
-//! called ok. Exits, forbidden lines and unreadable answers of programs are judged one by one.
+//! called ok. Most checks of programs judge each event alone.
 
 use std::cell::LazyCell;
 
-use stormglass_core::counts::Counts;
 use stormglass_core::coverage::Coverage;
 use stormglass_core::id::Address;
 use stormglass_core::sorted::{SortedMap, SortedSet};
@@ -15,10 +14,15 @@ use stormglass_core::verdict::{Verdict, Violation};
 use stormglass_plan::engine::Tracing;
 use stormglass_plan::hazard::Hazard;
 use stormglass_plan::probe::Probe;
+use stormglass_plan::secrets;
+use stormglass_subject::FinishedRun;
 
+use super::JudgedRun;
 use super::needs::{GentlerRuns, Symptom};
+use crate::identity::doubt_of;
 use crate::identity::{Identity, accused};
 use crate::prepare::Trial;
+use crate::prepare::known::Known;
 use crate::report::KNOWN;
 use crate::run;
 use crate::run::panics::catch_panic;
@@ -32,12 +36,15 @@ const AFTER_A_KNOWN_ONE: &str =
     "A known failure has violated this check before. A saved plan lists none, so it shows that one first.";
 
 /// Removes the known violations, and counts them. Of the others, a run of programs keeps the first of each kind.
-pub(crate) fn remove(trial: &Trial, verdicts: &mut Vec<Verdict>, counts: &mut Counts) {
-    let known = explanations(trial, verdicts);
+pub(crate) fn remove(trial: &Trial, judged: &mut JudgedRun) {
+    let known = explanations(trial, &judged.verdicts, &judged.run);
+    let (verdicts, counts) = (&mut judged.verdicts, &mut judged.run.counts);
     for (index, entry) in trial.setup.known.iter().enumerate() {
         let is_shown = known.contains(&Some(index));
         Coverage::new(KNOWN, u64::from(!is_shown), u64::from(is_shown)).add_to(&entry.label, counts);
     }
+    // A service that a known failure keeps down cannot be read at the end either. That is no further finding.
+    let is_down = known.iter().flatten().any(|&index| trial.setup.known[index].check.ends_with("recovers"));
     let (mut excused, mut violated) = (SortedSet::new(), SortedSet::new());
     let mut known = known.into_iter();
     verdicts.retain_mut(|verdict| match (known.next().flatten(), verdict) {
@@ -49,9 +56,10 @@ pub(crate) fn remove(trial: &Trial, verdicts: &mut Vec<Verdict>, counts: &mut Co
             violation
                 .evidence
                 .extend(excused.contains(&violation.check).then(|| AFTER_A_KNOWN_ONE.to_owned()));
-            violated.insert(Identity::of(violation)) || !trial.system.facts().has_operating_system
+            violated.insert((Identity::of(violation), violation.details.finding.clone()))
+                || !trial.system.facts().has_operating_system
         }
-        (None, _) => true,
+        (None, doubt) => !(is_down && ["final-reads", "writes-kept"].contains(&doubt.check())),
     });
 }
 
@@ -62,7 +70,7 @@ pub(crate) fn comes_first(trial: &Trial, check: &str) -> bool {
             let judged = trial.run_and_judge(Probe::default());
             let mut verdicts = judged.verdicts;
             verdicts.retain(|verdict| verdict.violation().is_some_and(|it| it.check == check));
-            explanations(trial, &verdicts).first().is_some_and(Option::is_some)
+            explanations(trial, &verdicts, &judged.run).first().is_some_and(Option::is_some)
         })
         .unwrap_or(false)
 }
@@ -72,12 +80,22 @@ pub(crate) fn is_listed(trial: &Trial, check: &str) -> bool {
 }
 
 /// For each verdict, the index of the first known failure that matches it. A log line explains only the next violation of a check on its node.
-fn explanations(trial: &Trial, verdicts: &[Verdict]) -> Vec<Option<usize>> {
+fn explanations(trial: &Trial, verdicts: &[Verdict], run: &FinishedRun) -> Vec<Option<usize>> {
+    let hit = LazyCell::new(|| hit(trial, run));
+    let follows = |known: &Known| {
+        known.after.is_empty()
+            || known.after.iter().any(|name| hit.iter().any(|host| name == host || name == service_of(host)))
+    };
     let log = LazyCell::new(|| log_of(trial));
     // The time of the last violation of each check on the same nodes.
     let mut last = SortedMap::new();
     let mut gentler = GentlerRuns::default();
     let explanation = |(index, verdict): (usize, &Verdict)| {
+        if let Some(doubt) = doubt_of(verdict) {
+            let is_same =
+                |known: &Known| known.check == verdict.check() && known.finding.as_ref() == Some(&doubt);
+            return trial.setup.known.iter().position(|known| is_same(known) && follows(known));
+        }
         let violation = verdict.violation().filter(|it| is_listed(trial, &it.check))?;
         let details = &*violation.details;
         let nodes = accused(violation);
@@ -103,6 +121,10 @@ fn explanations(trial: &Trial, verdicts: &[Verdict]) -> Vec<Option<usize>> {
         trial.setup.known.iter().position(|known| {
             known.check == violation.check
                 && (known.place.is_none() || known.place == details.place)
+                && known.finding.as_ref().is_none_or(|it| {
+                    details.finding.as_ref().is_some_and(|own| secrets::masked(own) == secrets::masked(it))
+                })
+                && follows(known)
                 && (message().any(&known.matches)
                     || known.spans_lines
                         && forms().any(|it| {
@@ -117,6 +139,37 @@ fn explanations(trial: &Trial, verdicts: &[Verdict]) -> Vec<Option<usize>> {
         })
     };
     verdicts.iter().enumerate().map(explanation).collect()
+}
+
+/// The names of the nodes that the faults of a run have hit.
+fn hit(trial: &Trial, run: &FinishedRun) -> SortedSet<String> {
+    let (names, nodes) = (trial.host_names(), trial.plan.cluster.nodes());
+    let hosts = run.injected_faults.iter().flat_map(|it| &it.on);
+    hosts.filter_map(|&index| Some(names.name((*nodes.get(index)?).into()))).collect()
+}
+
+/// Their services, unless a storm has hit all of them or they have no names.
+pub(crate) fn named_hit(trial: &Trial, run: &FinishedRun) -> Vec<String> {
+    let services =
+        |names: SortedSet<String>| SortedSet::from_iter(names.iter().map(|it| service_of(it).to_owned()));
+    let all = services(
+        trial
+            .host_names()
+            .0
+            .into_iter()
+            .filter(|(host, _)| host.node().is_some())
+            .map(|(_, name)| name)
+            .collect(),
+    );
+    let own = Vec::from_iter(services(hit(trial, run)).into_iter().filter(|it| all.contains(it)));
+    if own.len() < all.len() || all.len() > 1 && trial.plan.faults.len() == 1 { own } else { Vec::new() }
+}
+
+/// `web` for its container `web-2`.
+fn service_of(host: &str) -> &str {
+    host.rsplit_once('-')
+        .filter(|(_, number)| number.parse::<u32>().is_ok())
+        .map_or(host, |(service, _)| service)
 }
 
 fn log_of(trial: &Trial) -> Vec<Line> {

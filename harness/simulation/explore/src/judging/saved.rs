@@ -1,15 +1,15 @@
-//! A minimized plan of programs can pass after a change that has mended nothing. Its report then warns.
+//! A minimized plan of programs can pass after a change that has mended nothing. Its report then says so.
 
-use stormglass_core::coverage::Coverage;
+use stormglass_core::finding::Sign;
 use stormglass_core::verdict::Verdict;
 use stormglass_plan::fault::Fault;
+use stormglass_subject::FinishedRun;
 use stormglass_subject::history::Outline;
-use stormglass_subject::{FinishedRun, WARNED};
 
 use crate::prepare::Trial;
 
-/// Adds the warnings to the figures of a run that still has the verdicts of all its monitors.
-pub(super) fn add_warnings(trial: &Trial, run: &mut FinishedRun, outline: &Outline) {
+/// Adds these doubts to the counts of a run that still has the verdicts of all its monitors.
+pub(super) fn add_doubts(trial: &Trial, run: &mut FinishedRun, outline: &Outline) {
     if trial.plan.expect.is_none() || !trial.system.facts().has_operating_system {
         return;
     }
@@ -22,10 +22,10 @@ pub(super) fn add_warnings(trial: &Trial, run: &mut FinishedRun, outline: &Outli
         matches!(fault, Fault::Preempt(it) if it.place.is_some()) && injected.effect.is_none()
     });
     let misplaced = is_misplaced.then(|| {
-        "the race was NOT CHECKED: no thread has reached the `place` of `preempt`, which moves with the code; run the storm".to_owned()
+        "the race was not tested: no thread has reached the `place` of `preempt`, which moves with the code; run the storm".to_owned()
     });
-    let warnings = ignored.chain(misplaced).chain(unanswered_end(trial, run, outline));
-    warnings.for_each(|text| Coverage::new(WARNED, 0, 1).add_to(&text, &mut run.counts));
+    let doubts = ignored.chain(misplaced).chain(unanswered_end(trial, run, outline));
+    doubts.for_each(|text| Sign::OutdatedPlan.note("plan", text).add_unless(false, &mut run.counts));
 }
 
 /// A minimized plan ends with the operation that has shown its failure. A program that has only become slower does not answer that in time.
@@ -42,5 +42,5 @@ fn unanswered_end(trial: &Trial, run: &FinishedRun, outline: &Outline) -> Option
         }
         Some(_) => return None,
     };
-    Some(format!("the last operation was NOT CHECKED: {why}"))
+    Some(format!("the last operation was not tested: {why}"))
 }

@@ -2,6 +2,7 @@
 
 use std::sync::Arc;
 
+use stormglass_files::variables;
 use stormglass_files::{Diagnostics, Source};
 use stormglass_plan::plan::Plan;
 use stormglass_plan::problem::Problem;
@@ -19,6 +20,8 @@ pub struct Saved {
     pub case: Case,
     /// The same run without the planted bug, if the plan has one. It must pass.
     pub correct_version: Option<Case>,
+    /// The variables that were set when it was saved, and have their defaults now.
+    pub defaulted: Vec<String>,
 }
 
 impl Saved {
@@ -48,13 +51,13 @@ impl Saved {
             #[cfg(feature = "command")]
             logs: None,
         };
-        let (seed, expect) = (plan.seed, plan.expect.clone());
+        let (seed, expect, defaulted) = (plan.seed, plan.expect.clone(), variables::defaulted(&plan.params));
         let prepared = Case { warnings, ..Case::new(setup, system, PlanSource::Plan(Arc::new(plan))) };
         let correct_version = prepared.draw(&prepared.source, seed)?.correct_version()?.map(|correct| Case {
             system: correct.system,
             source: PlanSource::Plan(correct.plan),
             ..prepared.clone()
         });
-        Ok(Saved { expect, case: prepared, correct_version })
+        Ok(Saved { expect, case: prepared, correct_version, defaulted })
     }
 }

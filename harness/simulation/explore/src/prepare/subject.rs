@@ -3,6 +3,7 @@
 use std::ops::Deref;
 use std::sync::Arc;
 
+use stormglass_core::finding::Note;
 use stormglass_subject::AnySystem;
 
 use super::lab::Survey;
@@ -47,7 +48,9 @@ pub struct Adapted {
     pub scenario: Scenario,
     /// The experiments of its resilience report.
     pub survey: Option<Box<dyn Survey>>,
-    /// What will not be tested.
+    /// What its first start has shown to be untested.
+    pub notes: Vec<Note>,
+    /// Advice about its settings.
     pub warnings: Vec<String>,
 }
 

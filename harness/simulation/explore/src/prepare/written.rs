@@ -1,13 +1,14 @@
 //! What a scenario says about its runs that their plans do not.
 
 use stormglass_core::facts::Facts;
+use stormglass_core::finding::{Note, Sign};
 use stormglass_core::time::Duration;
 use stormglass_plan::fault::Fault;
 use stormglass_plan::scenario::Scenario;
 use stormglass_plan::workload::{Kv, Workload};
 
 /// A saved plan has the default.
-#[derive(Default)]
+#[derive(Clone, Default)]
 pub(crate) struct Written {
     /// The indexes of the written faults that have no `lasts`.
     pub(crate) endless_faults: Vec<u64>,
@@ -15,14 +16,18 @@ pub(crate) struct Written {
     pub(crate) has_steady_workload: bool,
     /// The settings that the scenario or one of its modes has.
     pub(crate) settings: Vec<String>,
-    /// Why the workload or the outage is too weak to fail.
-    pub(crate) weaknesses: Vec<String>,
+    /// What no run can show, for example because the workload is too weak to fail.
+    pub(crate) notes: Vec<Note>,
+    /// Whether the user has written a Compose file.
+    pub(crate) is_compose: bool,
 }
 
 impl Written {
     pub(crate) fn of(scenario: &Scenario, facts: Facts) -> Written {
         let endless = (0..).zip(&scenario.faults).filter(|(_, fault)| fault.lasts.is_none());
-        let weaknesses = [one_sided_mix(scenario, facts), short_outage(scenario)].into_iter().flatten();
+        let mix = one_sided_mix(scenario, facts).map(|text| Sign::WeakScenario.note("workload.kv.mix", text));
+        let notes =
+            mix.into_iter().chain(short_outage(scenario).map(|text| Sign::WeakFault.note("rto", text)));
         let modes = scenario.modes.values().flat_map(|modes| modes.values());
         Written {
             endless_faults: endless.map(|(index, _)| index).collect(),
@@ -34,7 +39,8 @@ impl Written {
                 .collect(),
             has_steady_workload: facts.has_operating_system
                 || !matches!(scenario.workload, Some(Workload::Custom(_) | Workload::Requests(_))),
-            weaknesses: weaknesses.filter(|_| scenario.expect.is_ok()).collect(),
+            notes: notes.filter(|_| scenario.expect.is_ok()).collect(),
+            is_compose: false,
         }
     }
 }

@@ -1,6 +1,7 @@
 //! What a rehearsal without faults has found out about a stack. Plans contain it, so they keep their meaning if later releases guess otherwise.
 
 use serde::{Deserialize, Serialize};
+use stormglass_core::finding::Note;
 use stormglass_core::time::Duration;
 use toml::{Table, Value};
 
@@ -16,9 +17,12 @@ pub struct Rehearsed {
     pub suite: Option<Suite>,
     /// The services that have called a port all the time while users sent requests.
     pub callers: Vec<(String, u16)>,
-    /// What it could not exercise.
+    /// The same for each kind of call that has a name: the service, the port, and the checksum of the kind.
     #[serde(skip_serializing_if = "Vec::is_empty")]
-    pub untested: Vec<Untested>,
+    pub calls: Vec<(String, u16, String)>,
+    /// What it could not exercise. It can quote programs, so no plan has it.
+    #[serde(skip)]
+    pub untested: Vec<Note>,
     pub interval: Duration,
     pub patience: Duration,
     /// Sentences for the report: what was guessed, and what cannot be measured. They quote programs, so only older plans have them.
@@ -41,6 +45,15 @@ pub struct Visit {
     /// Whether its `then` has worked.
     #[serde(default)]
     pub reads_back: bool,
+    /// Whether the answer to its `then` is neither empty nor `null`.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub has_content: bool,
+    /// Which of the unique values of its body that answer repeats.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub echo: Option<usize>,
+    /// Whether neither of them is redirected without faults.
+    #[serde(default)]
+    pub is_direct: bool,
     /// The errors that it or its `then` get without faults: `404`.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub usual: Vec<String>,
@@ -58,6 +71,9 @@ pub struct Probe {
     pub login: String,
     /// Whether it takes writes.
     pub writes: bool,
+    /// For how long before a crash its settings allow it to lose writes; `None` if it promises nothing.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub may_lose: Option<Duration>,
     /// Whether its users are those of the stack, because that has no others.
     pub is_public: bool,
 }
@@ -78,25 +94,20 @@ pub struct Suite {
     pub passing: Vec<String>,
 }
 
-/// A part of a stack about which its runs can show nothing.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[serde(rename_all = "kebab-case")]
-pub enum Untested {
-    /// Each request gets a status of 400 or more.
-    AllRefused,
-    /// The services that get requests depend on others, and call none.
-    OnlyEntries,
-    /// No login to this database works.
-    Database(String),
-    /// This job has the name of a suite, and has ended with the set-up.
-    EarlySuite(String),
-}
-
 impl Visit {
     /// A request for the page with this path.
     #[must_use]
     pub const fn of_page(entry: Entry, page: String) -> Visit {
-        Visit { entry, written: None, page, reads_back: false, usual: Vec::new() }
+        Visit {
+            entry,
+            written: None,
+            page,
+            reads_back: false,
+            has_content: false,
+            echo: None,
+            is_direct: true,
+            usual: Vec::new(),
+        }
     }
 }
 

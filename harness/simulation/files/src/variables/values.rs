@@ -18,6 +18,8 @@ use super::secrecy;
 use super::{Budget, MOST_BYTES};
 use crate::programs::braces::escaped;
 
+pub(super) const DEFAULTED: &str = " is missing, so its default applies";
+
 const PROJECT: &str = "COMPOSE_PROJECT_NAME";
 
 /// The variables of this process.
@@ -117,9 +119,7 @@ impl Values {
                     self.differences.insert(format!("the variable {name} has another value"))
                 }
                 Some(_) if is_needed => self.missing.insert(with_files(&name, &reference.from)),
-                Some(_) => {
-                    self.differences.insert(format!("the variable {name} is missing, so its default applies"))
-                }
+                Some(_) => self.differences.insert(format!("the variable {name}{DEFAULTED}")),
             };
             reference.was.insert(name, now);
         }

@@ -121,8 +121,15 @@ impl<S: System> Control for World<S> {
 
     fn set_process_paused(&mut self, host: u32, index: usize, id: CausalId, is_paused: bool) {
         if S::HAS_OS && is_paused && self.hosts.pause_process(host, index) {
+            let due = self.hosts.armed_timers(host as usize).map(|(_, due)| due).min();
+            self.faults.held_timers.extend(due.map(|due| (host, due)));
             World::notify(self, host, id, HostEvent::Paused);
         } else if S::HAS_OS && !is_paused && self.hosts.resume_process(host, index) {
+            // A paused process sets no timer, so the one that it has missed is no input of its host.
+            let now = self.now();
+            let missed =
+                self.faults.held_timers.extract_if(.., |it| it.0 == host).filter(|it| it.1 < now).count();
+            self.faults.effect(index).inputs += missed as u64;
             World::notify(self, host, id, HostEvent::Resumed);
         }
     }

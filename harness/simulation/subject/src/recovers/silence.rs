@@ -68,7 +68,12 @@ impl<'r> Silences<'r> {
 
     /// A violation if the system had time to recover, and then failed every request until the end.
     pub(super) fn until_the_end(&self) -> Verdict {
-        self.dead_after(self.calm_since() + if self.has_faults { self.patience() } else { Duration::ZERO })
+        self.dead_after(self.recovered())
+    }
+
+    /// When a system that promises no time must have recovered.
+    pub(super) fn recovered(&self) -> Time {
+        self.calm_since() + if self.has_faults { self.patience() } else { Duration::ZERO }
     }
 
     /// The time to recover of a system that promises none.

@@ -122,7 +122,9 @@ fn the_disk_of_a_stopped_node_can_be_saved_wiped_and_restored() {
         t.until(|| t.state(N1, "numbers") != Some(vec![3_u64])).await;
         assert_eq!(numbers(&t), [1]);
     };
-    scripted(1, store, script).run();
+    let mut sim = scripted(1, store, script);
+    sim.scenario(|it| it.accept("idle-fault", "`inject`", "the node is down already"));
+    sim.run();
 }
 
 #[test]

@@ -81,7 +81,7 @@ fn counts() {
     };
     let mut sim = scripted(2, store, script);
     sim.faults(Profile::Process);
-    sim.scenario(|it| it.seeds(40));
+    sim.scenario(|it| it.seeds(40).accept("idle-fault", "`cut`", "it is only a step before the storm"));
     sim.run();
 }
 

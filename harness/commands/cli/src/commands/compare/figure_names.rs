@@ -71,7 +71,7 @@ pub(super) fn check_early(wanted: &[String], sweeps: &[PreparedSweep]) -> Result
         }
         let help = problem.help.map(|help| format!(" ({help})")).unwrap_or_default();
         notice(&format!(
-            "warning: no variant has the figure `{name}` in its first seed{help}; the comparison continues, because later seeds may have it"
+            "note: no variant has the figure `{name}` in its first seed{help}; the comparison continues, because later seeds may have it"
         ));
     }
     Ok(())

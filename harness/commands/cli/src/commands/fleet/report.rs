@@ -7,9 +7,12 @@ use crate::fleet::{Folder, Status, SweepRequest};
 use clap::Args;
 use stormglass_core::random::Seed;
 use stormglass_core::verdict::Violation;
+use stormglass_explore::audited;
+use stormglass_explore::report::ALERTS;
 use stormglass_files::variables::concealed;
 use stormglass_plan::scenario::Scenario;
 use stormglass_runner::single_run::diagnosed;
+use stormglass_runner::surveying::{Extent, Surveying};
 
 use crate::app::App;
 use crate::args::cores;
@@ -55,20 +58,14 @@ impl Report {
             } else {
                 recorded_tally(sweep.summary)
             };
-            results.push(SweepResult { tally, ..SweepResult::new(scenario, called, file) });
+            let mut result = SweepResult { tally, ..SweepResult::new(scenario, called, file) };
+            if replayable && !result.tally.settled() {
+                add_beside_storms(app, &mut result)?;
+            }
+            results.push(result);
         }
         let (options, rows) = (&self.options, Rows::Scenarios { faults: false });
-        let report = SweepReport {
-            app,
-            options,
-            rows,
-            jobs: cores(),
-            log: None,
-            stopped: None,
-            not_run: &[],
-            left_out: 0,
-            partly_checked_plans: 0,
-        };
+        let report = SweepReport { app, options, rows, jobs: cores(), log: None, stopped: None };
         let mut side_failures = conflicts(app, &folder, &results)?;
         if replayable {
             side_failures.extend(correct_version::failures(app, &results)?);
@@ -76,12 +73,41 @@ impl Report {
         } else {
             report.print_recorded(&side_failures, &results, &folder.manifest().build, out)?;
         }
-        if results.iter().any(|result| result.scenario.alerts.is_some()) {
-            notice(super::ALERTS_UNCHECKED);
-        }
+
         let least = if side_failures.is_empty() { ExitStatus::Ok } else { ExitStatus::Violated };
         Ok(results.iter().map(SweepResult::exit_status).fold(least, ExitStatus::max))
     }
+}
+
+/// Runs what workers leave out: the cells of a stack, and one test of the alerts.
+fn add_beside_storms(app: &App, result: &mut SweepResult) -> Result<(), UsageError> {
+    let SweepResult { scenario, called, tally, resilience, .. } = result;
+    let name = scenario.name.clone();
+    let invalid = |problem| UsageError::new(format!("{name}: {problem}"));
+    if scenario.params.contains_key("stack") {
+        let case = app.system(&scenario.system)?.case(scenario).map_err(invalid)?;
+        if let Some(extent) = Extent::beside_storms(scenario, &case, tally.runs) {
+            let surveying = Surveying { name: &name, case: &case, extent, jobs: cores(), stop: None };
+            *resilience =
+                surveying.run(&mut |_, report| tally.add(report, &scenario.expect)).map_err(invalid)?;
+        }
+    }
+
+    let here = || app.library.load(shlex::split(called)?.first()?, &app.registry).ok();
+    let Some(mut loaded) =
+        scenario.alerts.as_ref().and_then(|_| here()).filter(|it| it.scenario.alerts == scenario.alerts)
+    else {
+        return Ok(());
+    };
+    loaded.scenario = scenario.clone();
+    let (case, first) = (loaded.case(&app.registry)?, scenario.first_seed);
+    app.settle_alerts(&mut loaded, case.engine(), &(first..first + 1))?;
+    *scenario = loaded.scenario;
+    match audited(&case, Seed(first)).map_err(invalid)? {
+        report if report.verdict.check() == ALERTS => tally.add(report, &scenario.expect),
+        report => tally.alerts_checked += u64::from(report.alerts_checked),
+    }
+    Ok(())
 }
 
 /// The ranges for which two machines had different results. Each is named `repeated/SCENARIO/RANGE`.
@@ -121,7 +147,7 @@ fn called_here(app: &App, request: &SweepRequest) -> String {
     let file = request.file.as_deref().filter(|_| listed.is_none());
     let called = file.map_or_else(|| request.called.clone(), quoted);
     notice(&format!(
-        "warning: {called} is missing here or has changed, so `replay` and `keep` cannot repeat these runs; \
+        "note: {called} is missing here or has changed, so `replay` and `keep` cannot repeat these runs; \
          the manifest of the sweep has the text of the scenario"
     ));
     called

@@ -78,7 +78,7 @@ impl Run {
         let folder = planning::begin(&self.out, &app.registry, requests, self.task_seeds)?;
         if continues_programs {
             notice(
-                "warning: earlier results are kept, and files that only later seeds read were NOT CHECKED for changes; \
+                "note: earlier results are kept, and files that only later seeds read were NOT CHECKED for changes; \
                  after editing one, name another folder",
             );
         }
@@ -117,7 +117,7 @@ impl Run {
         ];
         for (option, given) in for_pods {
             if given && self.on != Scheduler::Kubernetes {
-                notice(&format!("warning: {option} has no effect without --on kubernetes"));
+                return Err(UsageError::new(format!("{option} has no effect without --on kubernetes")));
             }
         }
         Ok(())
@@ -133,13 +133,13 @@ impl Run {
             Ok(SweepRequest { file, called: loaded.called, scenario: loaded.scenario, seeds })
         };
         let mut requests: Vec<SweepRequest> =
-            app.scenarios(&self.scenarios)?.iter().map(request).collect::<Result<_, UsageError>>()?;
+            app.scenarios_to_test(&self.scenarios)?.iter().map(request).collect::<Result<_, UsageError>>()?;
         app.skipped(&self.scenarios).iter().for_each(|note| notice(note));
         if requests.iter().any(|request| request.scenario.alerts.is_some()) {
             notice(super::ALERTS_UNCHECKED);
         }
         for request in requests.extract_if(.., |request| needs_promtool(&request.scenario)) {
-            notice(&format!("warning: {} is left out, because it tests only alerts", request.scenario.name));
+            notice(&format!("note: {} is left out, because it tests only alerts", request.scenario.name));
         }
         if requests.is_empty() {
             return Err(UsageError::new("these scenarios test only alerts, so there is nothing to run"));
@@ -154,7 +154,7 @@ fn warn_without_canary(folder: &Folder) {
         let scenario = &planned.request.scenario;
         if planned.canary.is_none() && scenario.expect.is_ok() {
             notice(&format!(
-                "warning: {} finds no planted bug of {} quickly, so workers cannot show that their checks work",
+                "note: {} finds no planted bug of {} quickly, so workers cannot show that their checks work",
                 scenario.name, scenario.system
             ));
         }

@@ -8,11 +8,13 @@ use std::path::{Path, PathBuf};
 use serde::{Deserialize, Serialize};
 use stormglass_core::random::{Seed, mix};
 use stormglass_explore::Case;
+use stormglass_explore::Report;
 use stormglass_explore::real_files::RealFiles;
 use stormglass_files::programs::SYSTEM;
 use stormglass_files::variables;
 use stormglass_plan::scenario::Scenario;
 use stormglass_plan::secrets;
+use stormglass_report::totals::Totals;
 use stormglass_report::{Summary, Tally};
 use stormglass_runner::invocation::failures_folder;
 
@@ -35,6 +37,9 @@ pub(super) struct Record {
     #[serde(default)]
     files: BTreeMap<String, String>,
     pub(super) next_seed: u64,
+    /// Whether its summary has the cells of a stack.
+    #[serde(default)]
+    pub(super) has_cells: bool,
     /// The time that all parts of the hunt have taken.
     pub(super) millis: u64,
     pub(super) summary: Summary,
@@ -101,6 +106,7 @@ impl Record {
                 code: String::new(),
                 files: BTreeMap::new(),
                 next_seed: scenario.seed_range().start,
+                has_cells: false,
                 millis: 0,
                 summary: Summary::default(),
                 causes: Vec::new(),
@@ -144,6 +150,7 @@ impl Record {
             old != self.code && !old.is_empty() || real_files.is_some_and(|it| it.have_changed(&self.files));
         if has_changed {
             self.files.clear();
+            self.has_cells = false;
             (self.next_seed, self.millis, self.summary, self.waiting) =
                 (first, 0, Summary::default(), Vec::new());
         }
@@ -176,9 +183,24 @@ impl Record {
         }
     }
 
+    pub(super) fn add_cells(&mut self, reports: &[Report]) {
+        self.has_cells = true;
+        self.waiting.extend(reports.iter().filter_map(Find::of));
+        reports.iter().for_each(|report| self.summary.totals.merge(Totals::of(report)));
+    }
+
     /// The counts of all runs, without their failures.
     pub(super) fn tally(&self) -> Tally {
         let Summary { seeds, operations, faults, effects, figures, totals, .. } = self.summary.clone();
-        Tally { runs: seeds, operations, faults, effects, figures, totals, ..Tally::default() }
+        Tally {
+            runs: seeds,
+            alerts_checked: totals.alerts_checked,
+            operations,
+            faults,
+            effects,
+            figures,
+            totals,
+            ..Tally::default()
+        }
     }
 }

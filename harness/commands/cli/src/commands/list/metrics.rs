@@ -17,7 +17,7 @@ pub(super) fn table(app: &App, names: &[String]) -> Result<String, UsageError> {
     for subject in app.registry.subjects().filter(|_| names.is_empty()) {
         match of_system(subject) {
             Ok(metrics) => found.push((subject.name, metrics)),
-            Err(error) => notice(&format!("warning: {error}")),
+            Err(error) => notice(&format!("note:  {error}")),
         }
     }
     for name in names {

@@ -106,12 +106,10 @@ impl Downtime {
         if seeds.end - seeds.start < 2 {
             return Err(UsageError::new("an interval needs at least two seeds; raise --seeds"));
         }
-        Ok(PreparedSweep {
-            case: loaded.case_without_alerts(&app.registry)?.measuring(),
-            loaded,
-            seeds,
-            surveys: false,
-        })
+        let (case, mut loaded) = (loaded.case_without_alerts(&app.registry)?.measuring(), loaded);
+        // The estimate is about the drill, and not about its alerts.
+        loaded.scenario.alerts = None;
+        Ok(PreparedSweep { loaded, case, seeds, survey: None })
     }
 }
 

@@ -9,7 +9,7 @@ use super::logins;
 use crate::probes::{Container, Kind, Login, Reply, Session, Step, Task};
 
 pub(crate) const KIND: Kind =
-    Kind { name: "etcd", title: "etcd", programs: &["etcd"], port: 2379, logins, open };
+    Kind { name: "etcd", title: "etcd", programs: &["etcd"], port: 2379, may_lose: Some(0), logins, open };
 
 const ROOT: &str = "root";
 
@@ -62,6 +62,7 @@ impl Protocol for Etcd {
             Task::Prepare => self.post("kv/deleterange", &json!({ "key": key("/") })),
             Task::Write(marker) => self.post("kv/put", &json!({ "key": key(&format!("/{marker}")) })),
             // `0` is the character after `/`.
+            Task::AskLoss => unreachable!("its kind says what it may lose"),
             Task::ReadAll => {
                 self.post("kv/range", &json!({ "key": key("/"), "keys_only": true, "range_end": key("0") }))
             }

@@ -10,8 +10,16 @@ use super::logins;
 use super::scram::{MECHANISM, Scram};
 use crate::probes::{Container, Kind, Login, Reply, Session, Step, Task};
 
-pub(crate) const KIND: Kind =
-    Kind { name: "mongodb", title: "MongoDB", programs: &["mongod"], port: 27017, logins, open };
+pub(crate) const KIND: Kind = Kind {
+    name: "mongodb",
+    title: "MongoDB",
+    programs: &["mongod"],
+    port: 27017,
+    // Its journal is synced ten times as often.
+    may_lose: Some(1_000),
+    logins,
+    open,
+};
 
 const ADMIN: &str = "admin";
 const DEFAULT_DATABASE: &str = "stormglass";
@@ -87,6 +95,7 @@ impl Protocol for Mongodb {
                 self.command(State::Result, &[("insert", collection), ("documents", Field::Array(&document))])
             }
             Task::ReadAll => self.find(&[]),
+            Task::AskLoss => unreachable!("its kind says what it may lose"),
         }
     }
 

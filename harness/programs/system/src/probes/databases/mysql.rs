@@ -11,8 +11,15 @@ use super::connection::{self, MARKERS, Protocol, Reader, Result, WAIT, malformed
 use super::{logins, rsa};
 use crate::probes::{Container, Kind, Login, Reply, Session, Step, Task};
 
-pub(crate) const KIND: Kind =
-    Kind { name: "mysql", title: "MySQL", programs: &["mysqld", "mariadbd"], port: 3306, logins, open };
+pub(crate) const KIND: Kind = Kind {
+    name: "mysql",
+    title: "MySQL",
+    programs: &["mysqld", "mariadbd"],
+    port: 3306,
+    may_lose: None,
+    logins,
+    open,
+};
 
 const ROOT: &str = "root";
 const DEFAULT_DATABASE: &str = "stormglass";
@@ -25,6 +32,10 @@ const SHA256: &str = "sha256_password";
 const CAPABILITIES: u32 = 0x1 | 0x200 | 0x2000 | 0x8000 | 0x8_0000;
 const UTF8MB4: u8 = 45;
 const COM_QUERY: u8 = 3;
+
+/// With the values 0 and 2, the log is synced once in each timeout, and a sync can be late by as much.
+const LOSS: &str =
+    "SELECT IF(@@innodb_flush_log_at_trx_commit IN (0, 2), 2000 * @@innodb_flush_log_at_timeout, 0)";
 
 fn logins(container: &Container<'_>) -> Vec<Login> {
     const DATABASE: &str = "MARIADB_DATABASE MYSQL_DATABASE";
@@ -93,6 +104,7 @@ impl Protocol for Mysql {
         self.markers.clear();
         match task {
             Task::LogIn => Vec::new(),
+            Task::AskLoss => self.query(LOSS, State::Columns),
             // `read_only` does not stop an administrator, whose write would make a replica diverge.
             Task::Prepare | Task::Write(_) => self.query("SELECT @@global.read_only", State::Columns),
             Task::ReadAll => {
@@ -188,10 +200,12 @@ impl Mysql {
         match (self.state, task, payload) {
             (State::Columns, _, [0xfe, ..]) => self.state = State::Rows,
             (State::Columns, _, [1] | [3, b'd', b'e', b'f', ..]) => {}
-            (State::Rows, Task::ReadAll, [0xfe, ..]) => {
+            (State::Rows, Task::ReadAll | Task::AskLoss, [0xfe, ..]) => {
                 return Ok(Step::Done(Reply::Markers(take(&mut self.markers))));
             }
-            (State::Rows, Task::ReadAll, [_len, digits @ ..]) => self.markers.push(parse_marker(digits)?),
+            (State::Rows, Task::ReadAll | Task::AskLoss, [_len, digits @ ..]) => {
+                self.markers.push(parse_marker(digits)?)
+            }
             (State::Rows, _, b"\x010" | b"\x03OFF") => self.state = State::Writable,
             (State::Rows, _, [..0xfb, _, ..]) => self.state = State::ReadOnly,
             _ => return Err(malformed("result set")),

@@ -14,9 +14,14 @@ pub(crate) const KIND: Kind = Kind {
     title: "PostgreSQL",
     programs: &["postgres", "postmaster"],
     port: 5432,
+    may_lose: None,
     logins,
     open,
 };
+
+/// An asynchronous commit is on the disk after at most three times `wal_writer_delay`.
+const LOSS: &str = "SELECT CASE current_setting('synchronous_commit') WHEN 'off' THEN 3 * setting::bigint ELSE 0 END \
+    FROM pg_settings WHERE name = 'wal_writer_delay' AND current_setting('fsync') = 'on'\0";
 
 const SUPERUSER: &str = "postgres";
 
@@ -72,6 +77,7 @@ impl Protocol for Postgres {
                 format!("INSERT INTO {MARKERS} VALUES ({marker}) ON CONFLICT DO NOTHING\0")
             }
             Task::ReadAll => format!("SELECT marker FROM {MARKERS}\0"),
+            Task::AskLoss => LOSS.to_owned(),
         };
         encode(b"Q", query.as_bytes())
     }
@@ -89,11 +95,13 @@ impl Protocol for Postgres {
         match (message[0], task) {
             (b'R', Task::LogIn) => return self.authenticate(body),
             (b'E', _) => self.reply = Some(read_error(task, body.0)?),
-            (b'D', Task::ReadAll) => {
+            (b'D', Task::ReadAll | Task::AskLoss) => {
                 let _column_count_and_len = body.take(6)?;
                 self.markers.push(parse_marker(body.0)?);
             }
-            (b'C', Task::ReadAll) => self.reply = Some(Reply::Markers(take(&mut self.markers))),
+            (b'C', Task::ReadAll | Task::AskLoss) => {
+                self.reply = Some(Reply::Markers(take(&mut self.markers)))
+            }
             (b'C', Task::Prepare | Task::Write(_)) => self.reply = Some(Reply::Ok),
             (b'Z', _) => return self.reply.take().map(Step::Done).ok_or_else(|| malformed("end of a query")),
             // Row descriptions, notices, parameters and the key for cancellation.

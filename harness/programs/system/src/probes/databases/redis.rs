@@ -1,4 +1,4 @@
-//! Redis and Valkey, with RESP2. Markers are the members of one set.
+//! Redis and Valkey, with RESP2. Markers are the members of one set. In a cluster, each shard has its own.
 
 use std::mem::take;
 
@@ -11,11 +11,15 @@ pub(crate) const KIND: Kind = Kind {
     title: "Redis",
     programs: &["redis-server", "valkey-server"],
     port: 6379,
+    may_lose: None,
     logins,
     open,
 };
 
 const MAX_LINE: usize = 4096;
+
+/// This many names are tried for the set of a shard.
+const MOST_KEYS: u32 = 256;
 
 /// The most configuration files that are read for one file of the command. Files can include each other.
 const MAX_FILES: usize = 16;
@@ -83,7 +87,17 @@ fn unquote(value: &str) -> String {
 }
 
 fn open(login: &Login, _number: u64) -> Box<dyn Session> {
-    connection::open(Redis { login: login.clone(), state: State::Auth, markers: Vec::new() }, login)
+    connection::open(
+        Redis {
+            login: login.clone(),
+            state: State::Auth,
+            markers: Vec::new(),
+            key: 0,
+            has_searched: false,
+            settings: String::new(),
+        },
+        login,
+    )
 }
 
 #[derive(Clone)]
@@ -91,6 +105,11 @@ struct Redis {
     login: Login,
     state: State,
     markers: Vec<u64>,
+    /// The number in the name of its set, and whether it is known to belong to the shard of this server.
+    key: u32,
+    has_searched: bool,
+    /// The words of the answer about the settings so far.
+    settings: String,
 }
 
 /// What the probe waits for.
@@ -99,12 +118,14 @@ enum State {
     Auth,
     /// The reply that ends the task.
     Acknowledgement,
-    /// The reply to the first `SMEMBERS`.
+    /// The reply to `SMEMBERS`.
     Set,
     /// The reply to `READONLY`, which lets a replica in a cluster answer for its primary.
     ReadOnlyMode,
-    /// The reply to the `SMEMBERS` that follows `READONLY`.
-    SetOnReplica,
+    /// Whether the shard has the set.
+    Shard,
+    /// The list of settings, and then this many more of its words.
+    Settings(Option<usize>),
     /// This many more members of the set.
     Members(usize),
     ReplicationInfo,
@@ -113,6 +134,7 @@ enum State {
 impl Protocol for Redis {
     fn request(&mut self, task: Task) -> Vec<u8> {
         self.markers.clear();
+        let key = &self.key();
         let (state, bytes) = match (task, self.login.user.as_deref(), self.login.password.as_deref()) {
             (Task::LogIn, None, None) => (State::Acknowledgement, self.greeting()),
             (Task::LogIn, None, Some(password)) => (State::Auth, encode(&["AUTH", password])),
@@ -120,11 +142,12 @@ impl Protocol for Redis {
                 (State::Auth, encode(&["AUTH", user, password.unwrap_or("")]))
             }
             // A set needs no creation. This write changes nothing, but replicas and sentinels reject it.
-            (Task::Prepare, ..) => (State::Acknowledgement, encode(&["SREM", MARKERS, "none"])),
+            (Task::Prepare, ..) => (State::Acknowledgement, encode(&["SREM", key, "none"])),
             (Task::Write(marker), ..) => {
-                (State::Acknowledgement, encode(&["SADD", MARKERS, &marker.to_string()]))
+                (State::Acknowledgement, encode(&["SADD", key, &marker.to_string()]))
             }
-            (Task::ReadAll, ..) => (State::Set, encode(&["SMEMBERS", MARKERS])),
+            (Task::ReadAll, ..) => (State::Set, encode(&["SMEMBERS", key])),
+            (Task::AskLoss, ..) => (State::Settings(None), encode(&["CONFIG", "GET", "append*"])),
         };
         self.state = state;
         bytes
@@ -147,8 +170,25 @@ impl Protocol for Redis {
         let text = String::from_utf8_lossy(message.strip_suffix(b"\r\n").ok_or_else(|| malformed("line"))?);
         let (line, bulk) = text.split_once('\n').unwrap_or((&text, ""));
         let (state, bytes) = match (self.state, message[0], task) {
-            (State::Set, b'-', _) if line.starts_with("-MOVED ") => {
+            (State::Set | State::Acknowledgement, b'-', _)
+                if line.starts_with("-MOVED ") && !self.has_searched =>
+            {
                 (State::ReadOnlyMode, encode(&["READONLY"]))
+            }
+            (State::Shard, b'-', _) if line.starts_with("-MOVED ") && self.key < MOST_KEYS => {
+                self.key += 1;
+                (State::Shard, encode(&["SCARD", &self.key()]))
+            }
+            (State::Shard, b':' | b'-', _) => {
+                self.has_searched = true;
+                return Ok(Step::Send(self.request(task)));
+            }
+            (State::Settings(None), b'*', _) => {
+                (State::Settings(Some(parse_len(&message[1..])?)), Vec::new())
+            }
+            (State::Settings(Some(left)), b'$', _) => {
+                self.settings.extend([bulk, " "]);
+                (State::Settings(Some(left.saturating_sub(1))), Vec::new())
             }
             // A replica that has not loaded the data of its primary yet answers with an empty set.
             (State::ReplicationInfo, b'$', _) if bulk.contains("master_link_status:down") => {
@@ -161,8 +201,8 @@ impl Protocol for Redis {
             | (State::Acknowledgement, b':', Task::Prepare | Task::Write(_)) => {
                 return Ok(Step::Done(Reply::Ok));
             }
-            (State::ReadOnlyMode, b'+', _) => (State::SetOnReplica, encode(&["SMEMBERS", MARKERS])),
-            (State::Set | State::SetOnReplica, b'*', _) => match parse_len(&message[1..])? {
+            (State::ReadOnlyMode, b'+', _) => (State::Shard, encode(&["SCARD", &self.key()])),
+            (State::Set, b'*', _) => match parse_len(&message[1..])? {
                 0 => (State::ReplicationInfo, encode(&["INFO", "replication"])),
                 count => (State::Members(count), Vec::new()),
             },
@@ -178,11 +218,29 @@ impl Protocol for Redis {
             _ => return Err(malformed("reply")),
         };
         self.state = state;
-        Ok(Step::Send(bytes))
+        Ok(if state == State::Settings(Some(0)) {
+            Step::Done(Reply::Markers(self.may_lose().into_iter().collect()))
+        } else {
+            Step::Send(bytes)
+        })
     }
 }
 
 impl Redis {
+    fn key(&self) -> String {
+        if self.key == 0 { MARKERS.to_owned() } else { format!("{MARKERS}:{}", self.key) }
+    }
+
+    /// With `everysec`, a write can wait two seconds for the previous sync, and then one for its own.
+    fn may_lose(&mut self) -> Option<u64> {
+        let settings = take(&mut self.settings);
+        let windows = [("appendfsync always ", 0), ("appendfsync everysec ", 3_000)];
+        windows
+            .into_iter()
+            .find(|(words, _)| settings.contains("appendonly yes ") && settings.contains(words))
+            .map(|(_, millis)| millis)
+    }
+
     /// Returns the command that shows that the server answers.
     fn greeting(&self) -> Vec<u8> {
         match &self.login.database {

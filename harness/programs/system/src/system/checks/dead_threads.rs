@@ -1,11 +1,8 @@
-//! Warns of threads and tasks that an uncaught exception has ended, while their program went on.
+//! Finds the reports of threads and tasks that an uncaught exception has ended, while their program went on.
 
-use stormglass_core::counts::Counts;
-use stormglass_core::coverage::Coverage;
 use stormglass_core::id::NodeId;
 use stormglass_core::sorted::SortedMap;
 use stormglass_core::time::{Duration, Time};
-use stormglass_explore::report::WARNED;
 
 use crate::system::host::event::Event;
 use crate::system::output::text::excerpt;
@@ -15,6 +12,9 @@ use crate::system::output::text::without_numbers;
 const BEFORE_EXIT: Duration = Duration::from_secs(1);
 /// A run reports this many different messages of a node.
 const MOST_MESSAGES: usize = 4;
+
+/// The server of Go reports the panic of a handler with these words.
+const OF_REQUEST: &str = "http: panic serving ";
 
 /// Where a report has its message.
 #[derive(Clone, Copy)]
@@ -29,22 +29,57 @@ enum Message {
 pub(super) struct DeadThreads {
     /// The reports whose messages are still to come.
     open: SortedMap<NodeId, (Time, Message)>,
-    /// When each message first appeared.
-    messages: SortedMap<NodeId, SortedMap<String, Time>>,
+
+    messages: SortedMap<NodeId, SortedMap<String, Report>>,
 }
 
+/// The first report with one message.
+#[derive(Clone, Copy)]
+pub(super) struct Report {
+    pub(super) at: Time,
+    /// The same by the clock of its host.
+    pub(super) on_host: Time,
+    /// Whether all programs had started, and nothing had happened that could cause an error.
+    pub(super) is_undisturbed: bool,
+    /// Whether its runtime says that the thread has served one request.
+    pub(super) is_of_request: bool,
+}
+
+/// Returns the fields `on_host` and `is_undisturbed` of a report that ends now.
+type Circumstances<'c> = &'c dyn Fn() -> (Time, bool);
+
 impl DeadThreads {
-    pub(super) fn observe(&mut self, at: Time, node: NodeId, event: &Event) {
+    pub(super) fn observe(
+        &mut self,
+        at: Time,
+        node: NodeId,
+        event: &Event,
+        circumstances: Circumstances<'_>,
+    ) {
         match event {
-            Event::Output(line) => self.read(at, node, line),
+            Event::Output(line) => self.read(at, node, line, circumstances),
             Event::Exited { .. } | Event::CommandFailed { .. } => {
-                self.messages.entry(node).or_default().retain(|_, first| at.since(*first) > BEFORE_EXIT);
+                self.messages.entry(node).or_default().retain(|_, first| at.since(first.at) > BEFORE_EXIT);
             }
             _ => {}
         }
     }
 
-    fn read(&mut self, at: Time, node: NodeId, line: &str) {
+    /// Removes the reports of a node that has lost its memory, and returns the messages of those that need its threads to be judged.
+    pub(super) fn forget(&mut self, node: NodeId) -> Vec<String> {
+        let messages = self.messages.entry(node).or_default();
+        let is_open = |it: &Report| !it.is_undisturbed && !it.is_of_request;
+        let open =
+            Vec::from_iter(messages.iter().filter(|(_, it)| is_open(it)).map(|(message, _)| message.clone()));
+        messages.retain(|_, it| !is_open(it));
+        open
+    }
+
+    pub(super) fn of(&self, node: NodeId) -> impl Iterator<Item = (&String, &Report)> {
+        self.messages.get(&node).into_iter().flat_map(SortedMap::iter)
+    }
+
+    fn read(&mut self, at: Time, node: NodeId, line: &str, circumstances: Circumstances<'_>) {
         let open = self.open.remove(&node).filter(|&(began, _)| at.since(began) <= BEFORE_EXIT);
         let next = match (report_at(line), open) {
             (Some(Message::InFirstLine), _) => None,
@@ -60,16 +95,13 @@ impl DeadThreads {
         self.open.extend(next.map(|it| (node, it)));
         let messages = self.messages.entry(node).or_default();
         if next.is_none() && messages.len() < MOST_MESSAGES {
-            messages.entry(excerpt(without_numbers(line))).or_insert(at);
-        }
-    }
-
-    pub(super) fn add_to(&self, node: NodeId, group: &str, counts: &mut Counts) {
-        for message in self.messages.get(&node).into_iter().flat_map(SortedMap::keys) {
-            let text = format!(
-                "in `{group}`, an uncaught error has ended a thread or a task, which only `never` would forbid; its message: {message}"
-            );
-            Coverage::new(WARNED, 0, 1).add_to(&text, counts);
+            let ((on_host, is_undisturbed), is_of_request) = (circumstances(), line.contains(OF_REQUEST));
+            messages.entry(excerpt(without_numbers(line))).or_insert(Report {
+                at,
+                on_host,
+                is_undisturbed,
+                is_of_request,
+            });
         }
     }
 }
@@ -79,7 +111,7 @@ fn report_at(line: &str) -> Option<Message> {
     let thread = line.strip_prefix("Exception in thread ");
     let panic = line.strip_prefix("thread '").filter(|rest| rest.contains(" panicked at "));
     if thread.is_some_and(|rest| rest.starts_with('"'))
-        || line.contains("http: panic serving ")
+        || line.contains(OF_REQUEST)
         || panic.is_some_and(|rest| !rest.ends_with(':'))
     {
         Some(Message::InFirstLine)
@@ -100,7 +132,7 @@ mod tests {
 
     fn messages(log: &str) -> Vec<String> {
         let mut threads = DeadThreads::default();
-        log.lines().for_each(|line| threads.read(Time::ZERO, NodeId(1), line));
+        log.lines().for_each(|line| threads.read(Time::ZERO, NodeId(1), line, &|| (Time::ZERO, false)));
         threads.messages.into_values().flatten().map(|(message, _)| message).collect()
     }
 

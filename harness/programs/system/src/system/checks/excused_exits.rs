@@ -3,10 +3,9 @@
 use std::collections::VecDeque;
 
 use stormglass_core::counts::Counts;
-use stormglass_core::coverage::Coverage;
+use stormglass_core::finding::Sign;
 use stormglass_core::id::Address;
 use stormglass_core::sorted::{SortedMap, SortedSet};
-use stormglass_explore::report::WARNED;
 
 use crate::system::host::event::Event;
 use crate::system::host::exits::Excuse;
@@ -41,8 +40,8 @@ impl ExcusedExits {
                 // The frames of a stack tell less than its message.
                 let report = facts.uncaught.and_then(|_| uncaught::report(&lines, facts.exit));
                 let last = match report.map(|it| &lines[it.message]).or(lines.last()) {
-                    Some(line) => format!("its last line: {}", excerpt(without_numbers(line))),
-                    None => "it has logged nothing".to_owned(),
+                    Some(line) => excerpt(without_numbers(line)),
+                    None => String::new(),
                 };
                 let kind = format!("in `{group}`, {what}, which is excused because {}", excuse.reason());
                 let similar = self.exits.entry(kind).or_default();
@@ -54,9 +53,13 @@ impl ExcusedExits {
 
     pub(super) fn add_to(&self, counts: &mut Counts) {
         for (kind, lines) in &self.exits {
-            lines
-                .iter()
-                .for_each(|last| Coverage::new(WARNED, 0, 1).add_to(&format!("{kind}; {last}"), counts));
+            for last in lines {
+                let text = format!(
+                    "{kind}; {}",
+                    if last.is_empty() { "it has logged nothing" } else { "its last line" }
+                );
+                Sign::ExcusedExit.note(kind, text).quoting(last).add_to(counts);
+            }
         }
     }
 }

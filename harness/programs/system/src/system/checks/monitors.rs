@@ -6,14 +6,15 @@
 //! | `every-kind-recovers` | After the faults, operations of each kind succeed again, and are not only refused without a reason. If one kind never succeeds, the run is undecided, and the report shows its most frequent error. |
 //! | `final-reads` | A read succeeds in the last phase, and at most two fail after the last one that does. With a bound on losses, the last read of some client must succeed. Otherwise lost writes would go unnoticed, and the run is undecided. |
 //! | `keeps-running` | A program exits only in reaction to a disk error, on a disk that a fault has damaged, or as `may-exit` or `restart` allows. It is then started again. After three quick exits on a damaged disk, the node stays stopped. The check also covers a child process that aborts or crashes. No disk error explains a signal such as `SIGSEGV`, or an uncaught programming error, such as a null pointer or an index out of bounds. |
+//! | `keeps-working` | No uncaught error ends a thread that the program needs, and no program without a health check has closed all its ports at the end. |
 //! | `no-forbidden-lines` | No line matches `never`, except after such a fault of the disk. |
-//! | `becomes-ready` | The pattern `ready` matches, and a node that was ready becomes ready again after faults, exits and restarts. Otherwise the run is undecided, and the report shows the end of its log. Without a pattern, a node that never listens causes a warning. |
+//! | `becomes-ready` | The pattern `ready` matches, and a node that was ready becomes ready again after faults, exits and restarts. Otherwise the run is undecided, and the report shows the end of its log. Without a pattern, a node that never listens makes the sweep undecided, if clients wait for it or others of its group listen. |
 //! | `service-recovers` | A container, or a program with a health check or `restart`, works again after the faults, and does not keep exiting. |
 //! | `stops-gracefully` | After its stop signal, a container answers the HTTP requests that it has read. |
-//! | `faults-meet-clients` | Faults that begin while the clients still wait for the nodes are counted as excused. If all do, the scenario is not checked: lengthen `phases.warm-up`. |
+//! | `faults-meet-clients` | Faults that begin while the clients still wait for the nodes are counted as excused. If all do, the sweep is undecided: lengthen `phases.warm-up`. |
 //! | `changes-happen` | Each change begins, and its command exits with status 0 or its program starts again. Otherwise the run is undecided. A change is counted as excused if a fault can have hindered it, or if it has not ended and was due in the last 3 seconds. |
 //! | `assertions`, `commands-succeed`, `commands-end` | The assertions of programs hold, and their test commands succeed and end. |
-//! | `works-without-faults`, `stack-exercised`, `stack-recovers`, `writes-kept`, `requests-end`, `executed-once`, `suite-results`, `suite-recovers`, `objectives` | The users and the tests of a stack judge it, as "The resilience report" describes. |
+//! | `works-without-faults`,  `stack-recovers`, `writes-kept`, `requests-end`, `executed-once`, `suite-results`, `suite-recovers`, `objectives` | The users and the tests of a stack judge it, as "The resilience report" describes. |
 //! | `roles` | The number of nodes with a role stays within `params.roles`. A run in which no node ever has the role is undecided. |
 //! | `faults-follow-set-up` | Containers have started when the first fault begins. If their set-up outlasts the chaos phase, the run is undecided. |
 //! | `readable-answers` | Answers follow their protocol, and reads return numbers. |
@@ -33,15 +34,15 @@ use stormglass_subject::log_lines;
 use super::changes::ChangesHappen;
 use super::excuses::Excuses;
 use super::last_words::LastWords;
+use super::notes::Notes;
 use super::progress::FaultsMeetClients;
 use super::readiness::BecomesReady;
 use super::roles::RolesAreBounded;
 use super::script::ScriptEnds;
 use super::services::Services;
 use super::system::CheckedSystem;
-use super::warnings::Warnings;
+use super::working;
 use super::{assertions, closures, stack, stops};
-use crate::system::clients::users::check;
 use crate::system::host::event::Event;
 use crate::system::nodes::port;
 use crate::system::settings::group::Group;
@@ -55,19 +56,9 @@ const KEEPS_RUNNING: &str = "keeps-running";
 pub(super) const NO_FORBIDDEN_LINES: &str = "no-forbidden-lines";
 pub(super) const COMMANDS_SUCCEED: &str = "commands-succeed";
 const READABLE_ANSWERS: &str = "readable-answers";
-/// The checks that judge each event alone.
-pub(crate) const CONTINUING: &[&str] = &[
-    KEEPS_RUNNING,
-    NO_FORBIDDEN_LINES,
-    READABLE_ANSWERS,
-    COMMANDS_SUCCEED,
-    assertions::CHECK,
-    stops::CHECK,
-    closures::NO_PANICS,
-    check::OBJECTIVES,
-    check::WORKS,
-    check::WRITES_KEPT,
-];
+/// The checks whose monitors stop at their first verdict. All others judge each event alone, also those of a test.
+pub(crate) const STOPPING: &[&str] =
+    &[LIMITS, "becomes-ready", "service-recovers", "changes-happen", "roles", "script"];
 
 /// The monitors that have something to judge with these settings; all of them without settings.
 pub(crate) fn of<S: CheckedSystem>(settings: &Arc<SystemSettings>) -> Vec<Box<dyn Monitor<S>>> {
@@ -75,12 +66,13 @@ pub(crate) fn of<S: CheckedSystem>(settings: &Arc<SystemSettings>) -> Vec<Box<dy
         Box::new(KeepsRunning(Excuses::new(), LastWords::default())),
         Box::new(BecomesReady::new(settings)),
         Box::new(Limits {
-            warnings: Warnings::new(settings),
+            notes: Notes::new(settings),
             services: Services::new(settings),
             stack: stack::StackCounts::default(),
             messages: None,
         }),
     ];
+    monitors.push(Box::new(working::KeepsWorking::default()));
     let is_listed = settings.groups.is_empty();
     if is_listed || settings.groups.iter().any(|group| !group.never.is_empty()) {
         monitors.push(Box::new(NoForbiddenLines(Excuses::new())));
@@ -272,10 +264,10 @@ impl<S: CheckedSystem> Monitor<S> for ReadableAnswers {
     }
 }
 
-/// Ends a run that cannot continue, and collects the warnings, the counts of services and the messages of Maelstrom.
+/// Ends a run that cannot continue, and collects the notes, the counts of services and the messages of Maelstrom.
 #[derive(Clone)]
 struct Limits {
-    warnings: Warnings,
+    notes: Notes,
     services: Services,
     stack: stack::StackCounts,
     messages: Option<Figure>,
@@ -283,7 +275,7 @@ struct Limits {
 
 impl Limits {
     fn observe(&mut self, at: Time, host: Address, event: &Event) -> Verdict {
-        self.warnings.observe(at, host, event);
+        self.notes.observe(at, host, event);
         if let Event::Error(error) = event {
             Verdict::unknown(LIMITS, format!("{host} at {at}: {error}"))
         } else {
@@ -310,18 +302,18 @@ impl<S: CheckedSystem> Monitor<S> for Limits {
 
     fn on_end(&mut self, _: Time, world: &dyn View<S>) -> Verdict {
         let ports = world.cluster().nodes().iter().filter_map(|&node| world.node(node)?.port());
-        self.warnings.finish(world);
+        self.notes.finish(world);
         self.services.finish(world);
         self.messages = port::figures(ports);
         Verdict::Ok
     }
 
     fn figures(&self) -> Vec<Figure> {
-        self.warnings.figures().into_iter().chain(self.messages.clone()).collect()
+        self.notes.figures().into_iter().chain(self.messages.clone()).collect()
     }
 
     fn add_counts(&self, counts: &mut Counts) {
-        self.warnings.add_counts(counts);
+        self.notes.add_counts(counts);
         self.services.add_counts(counts);
         self.stack.add_counts(counts);
     }

@@ -8,7 +8,7 @@ use stormglass_core::id::{ClientId, NodeId};
 use stormglass_core::monitor::{Monitor, View};
 use stormglass_core::time::{Duration, Time};
 use stormglass_core::verdict::{Verdict, Violation, ViolationDetails};
-use stormglass_explore::report::LATE_OPERATIONS;
+
 use stormglass_plan::workload::Operations;
 use stormglass_subject::{EVERY_KIND, Judgement, WholeRun};
 
@@ -103,14 +103,9 @@ pub(super) fn every_kind_recovers(run: &WholeRun<'_, impl CheckedSystem>) -> Jud
         let details = ViolationDetails::of_rule(format!("no {kind} succeeds"), &[]);
         if count < FAILURES { Verdict::Ok } else { details.attach(violation).into() }
     };
-    // With a promise, `recovers` judges the failures that are excused here.
-    let (mut late, is_promised) =
-        (Coverage::new(LATE_OPERATIONS, 0, 0), run.system.recovers_within(0, 0).is_some());
-    for operation in
-        operations.iter().filter(|it| it.invoked.at >= run.plan.timeline.settle && it.completed.is_some())
-    {
-        late.count(is_promised || operation.outcome.ok().is_some());
-    }
+    let late =
+        operations.iter().filter(|it| it.invoked.at >= run.plan.timeline.settle && it.completed.is_some());
+    let late = Coverage::new("operations after the faults", late.count() as u64, 0);
     Judgement::new(kinds.into_iter().map(judge).fold(Verdict::Ok, Verdict::and).and(stuck_locks(run)), late)
 }
 

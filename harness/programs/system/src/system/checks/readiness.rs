@@ -3,6 +3,7 @@
 use stormglass_core::counts::Counts;
 use stormglass_core::coverage::Coverage;
 use stormglass_core::excuse::Harm;
+use stormglass_core::finding::Sign;
 use stormglass_core::id::NodeId;
 use stormglass_core::monitor::{Monitor, View};
 use stormglass_core::network::TIME_TO_NOTICE;
@@ -10,7 +11,6 @@ use stormglass_core::sorted::SortedMap;
 use stormglass_core::time::{Duration, Time};
 use stormglass_core::tolerance::Impact;
 use stormglass_core::verdict::{Verdict, Violation};
-use stormglass_explore::report::WARNED;
 
 use super::system::CheckedSystem;
 use crate::system::host::event::{Event, Progress};
@@ -45,7 +45,10 @@ pub(crate) struct BecomesReady {
 
 impl BecomesReady {
     pub(crate) fn new(settings: &SystemSettings) -> BecomesReady {
-        BecomesReady { has_clients: settings.client.is_some(), ..BecomesReady::default() }
+        BecomesReady {
+            has_clients: settings.client.as_ref().is_some_and(|it| !it.wait.is_zero()),
+            ..BecomesReady::default()
+        }
     }
 
     pub(super) fn of_failures() -> BecomesReady {
@@ -56,7 +59,7 @@ impl BecomesReady {
         if self.of_failures { "service-recovers" } else { "becomes-ready" }
     }
 
-    /// A worker or a standby may never listen, so a silent node causes only a warning, and only if clients wait for it or others of its group listen.
+    /// A worker or a standby may never listen, so a silent node is a doubt only if clients wait for it or others of its group listen.
     fn note_listeners(&mut self, world: &dyn View<impl CheckedSystem>) {
         let nodes = world.cluster().nodes().iter().filter_map(|&id| Some((id, world.node(id)?)));
         for (id, node) in nodes.clone().filter(|(_, node)| !node.has_ready_pattern()) {
@@ -196,7 +199,7 @@ impl<S: CheckedSystem> Monitor<S> for BecomesReady {
             let text = format!(
                 "{id} has never listened on a port, so it may not have started; if it needs none, give `{group}` a pattern `ready`"
             );
-            Coverage::new(WARNED, is_fine.into(), (!is_fine).into()).add_to(&text, counts);
+            Sign::NeverListens.note(group, text).add_unless(is_fine, counts);
         }
     }
 

@@ -1,4 +1,4 @@
-//! Counts for each service the members that run at the end, or the jobs that have finished, and collects its excused exits and its dead threads.
+//! Counts for each service the members that run at the end, or the jobs that have finished, and collects its excused exits .
 //!
 //! Any other member is counted as excused. `keeps-running`, `becomes-ready` and `service-recovers` let a run with such a member pass only if a fault
 //! has damaged its disk, if it is restarting after a fault, a change or an allowed exit, or if `checks` turns them off.
@@ -9,15 +9,14 @@ use std::sync::Arc;
 use stormglass_core::counts::Counts;
 use stormglass_core::coverage::Coverage;
 use stormglass_core::evidence::Topic;
+use stormglass_core::finding::Sign;
 use stormglass_core::id::{ClientId, NodeId};
 use stormglass_core::monitor::View;
 use stormglass_core::sorted::{SortedMap, SortedSet};
 use stormglass_core::time::Time;
-use stormglass_explore::report::WARNED;
 use stormglass_files::programs::Dependency;
 use stormglass_subject::service_counts::{SERVICE_JOBS, SERVICE_MEMBERS};
 
-use super::dead_threads::DeadThreads;
 use super::excused_exits::ExcusedExits;
 use super::excuses::Excuses;
 use super::system::CheckedSystem;
@@ -33,7 +32,7 @@ pub(super) struct Services {
     settings: Arc<SystemSettings>,
     excuses: Excuses,
     exits: ExcusedExits,
-    threads: DeadThreads,
+
     /// The jobs that have done their work.
     finished: SortedSet<NodeId>,
     /// The optional nodes that could not start.
@@ -51,7 +50,7 @@ impl Services {
             settings: settings.clone(),
             excuses: Excuses::new(),
             exits: ExcusedExits::default(),
-            threads: DeadThreads::default(),
+
             finished: SortedSet::new(),
             given_up: SortedSet::new(),
             starts: SortedMap::new(),
@@ -80,7 +79,7 @@ impl Services {
             *self.starts.entry(node).or_default() += 1;
             self.listeners.extend(world.node(node).is_some_and(ProgramNode::listens).then_some(node));
         }
-        self.threads.observe(at, node, event);
+
         let excused = excuse.map(|it| (self.settings.groups[self.layout(world).position(node).0].name, it));
         self.exits.observe(node.into(), event, excused);
     }
@@ -99,7 +98,6 @@ impl Services {
             let [mut members, mut jobs] = [SERVICE_MEMBERS, SERVICE_JOBS].map(|of| Coverage::new(of, 0, 0));
             let (name, mut is_incomplete) = (format!("service {}", group.name), false);
             for &id in layout.nodes_of(index) {
-                self.threads.add_to(id, group.name, &mut self.counts);
                 let (node, has_finished) = (world.node(id), self.finished.contains(&id));
                 if self.given_up.contains(&id) && !self.starts.contains_key(&id) && !has_finished {
                     Topic::Service
@@ -114,7 +112,7 @@ impl Services {
                 let running = node.filter(|node| self.runs(id, node));
                 members.count(running.is_some());
                 match running {
-                    Some(node) => self.warn_of_silence(id, node, group),
+                    Some(node) => self.add_notes(id, node, group),
                     None => {
                         is_incomplete |=
                             !world.is_damaged(id) && node.is_some_and(|it| it.awaits().is_some());
@@ -139,34 +137,29 @@ impl Services {
             || node.is_running() && !node.must_become_ready() && !self.listeners.contains(&id)
     }
 
-    fn warn_of_silence(&mut self, id: NodeId, node: &ProgramNode, group: &Group) {
+    fn add_notes(&mut self, id: NodeId, node: &ProgramNode, group: &Group) {
         let (name, is_silent) = (group.name, node.has_fallen_silent());
         if is_silent || self.starts.get(&id) > Some(&1) {
             let text = format!(
                 "nothing shows that `{name}` works after a restart; {id} has sent no data since, so add a health check, or let clients ask it"
             );
-            Coverage::new(WARNED, (!is_silent).into(), is_silent.into()).add_to(&text, &mut self.counts);
+            Sign::SilentRestart.note(name, text).add_unless(!is_silent, &mut self.counts);
         }
         if let Some(port) = node.stalled_connection() {
             let text = format!(
                 "`{name}` still waits for a dead connection to port {port} at the end; give the connection a timeout, or add a health check that uses it"
             );
-            Coverage::new(WARNED, 0, 1).add_to(&text, &mut self.counts);
+            Sign::DeadConnection.note(format!("{name} to port {port}"), text).add_to(&mut self.counts);
         }
-        if let Some(why) = node.misses_published_ports() {
-            Coverage::new(WARNED, 0, 1).add_to(&format!("`{name}` {why}"), &mut self.counts);
+        // A server that is still starting may have opened only some of its ports.
+        if let Some(why) = node.misses_published_ports().filter(|_| self.starts.get(&id) == Some(&1)) {
+            Sign::HiddenPort.note(name, format!("`{name}` {why}")).add_unless(false, &mut self.counts);
         }
         if node.collects_zombies() {
             let text = format!(
                 "zombies pile up in `{name}`, because its process 1 does not wait for orphans; `init: true` would"
             );
-            Coverage::new(WARNED, 0, 1).add_to(&text, &mut self.counts);
-        }
-        if node.has_closed_ports() && group.launch().health.is_none() {
-            let text = format!(
-                "`{name}` still runs at the end, but has closed all its ports; a health check would tell whether its server is dead"
-            );
-            Coverage::new(WARNED, 0, 1).add_to(&text, &mut self.counts);
+            Sign::Zombies.note(name, text).add_to(&mut self.counts);
         }
     }
 

@@ -8,7 +8,6 @@ use stormglass_core::monitor::{Monitor, View};
 use stormglass_core::time::Time;
 use stormglass_core::verdict::{Verdict, Violation, ViolationDetails};
 use stormglass_explore::evidence::REQUESTS;
-use stormglass_explore::report::WARNED;
 use stormglass_files::programs::rehearsed::Rehearsed;
 
 use super::system::CheckedSystem;
@@ -17,10 +16,13 @@ use crate::system::host::event::{Event, Finding};
 use crate::system::settings::system::SystemSettings;
 
 /// Each check with its rule, and with what it counts.
-const CHECKS: [(&str, &str, &str); 9] = [
+const CHECKS: [(&str, &str, &str); 8] = [
     (check::WORKS, "without any fault, the requests of users succeed", "runs with users"),
-    (check::EXERCISED, "the requests, markers and tests reach what the stack names", "runs"),
-    (check::WRITES_KEPT, "what users have created is still there after the faults", "acknowledged writes"),
+    (
+        check::WRITES_KEPT,
+        "what users have created is still there after the faults, and a database loses no more than its settings allow",
+        "acknowledged writes",
+    ),
     (
         check::RECOVERS,
         "after the faults, the requests of users succeed again, and services resume their calls",
@@ -49,7 +51,7 @@ struct StackCheck {
     is_open: bool,
 }
 
-/// Counts the requests, and collects the warnings.
+/// Counts the requests, and collects the notes.
 #[derive(Clone, Default)]
 pub(super) struct StackCounts(Counts);
 
@@ -93,11 +95,15 @@ impl<S: CheckedSystem> Monitor<S> for StackCheck {
             Event::Stack(Finding::Undecided { check, reason }) if *check == own => {
                 return Verdict::unknown(own, reason);
             }
-            Event::Stack(Finding::Violated { check, rule, summary, evidence }) if *check == own => {
+            Event::Stack(Finding::Violated { check, rule, symptom, summary, evidence }) if *check == own => {
                 self.judged += 1;
                 let violation =
                     Violation { at: Some(at), evidence: evidence.clone(), ..Violation::new(own, summary) };
-                return ViolationDetails::of_rule(rule.clone(), &[]).attach(violation).into();
+                let finding =
+                    Some(if symptom.is_empty() { rule.clone() } else { format!("{rule}: {symptom}") });
+                return ViolationDetails { finding, ..ViolationDetails::of_rule(rule.clone(), &[]) }
+                    .attach(violation)
+                    .into();
             }
             _ => {}
         }
@@ -119,7 +125,7 @@ impl<S: CheckedSystem> Monitor<S> for StackCheck {
 impl StackCounts {
     pub(super) fn observe(&mut self, event: &Event) {
         match event {
-            Event::Stack(Finding::Warning(text)) => Coverage::new(WARNED, 0, 1).add_to(text, &mut self.0),
+            Event::Stack(Finding::Note(note)) => note.clone().add_to(&mut self.0),
             Event::Stack(Finding::Requests(count)) => {
                 _ = Topic::Run.claim(REQUESTS, &mut self.0).judged(*count as usize, "requests");
             }

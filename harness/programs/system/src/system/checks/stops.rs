@@ -1,14 +1,13 @@
 //! The check that a container answers the requests that it has read before it stops.
 
 use stormglass_core::counts::Counts;
-use stormglass_core::coverage::Coverage;
 use stormglass_core::excuse::{Disturbance, Harm};
+use stormglass_core::finding::Sign;
 use stormglass_core::id::NodeId;
 use stormglass_core::monitor::{Monitor, View};
 use stormglass_core::time::{Duration, Time};
 use stormglass_core::verdict::ViolationDetails;
 use stormglass_core::verdict::{Verdict, Violation};
-use stormglass_explore::report::WARNED;
 
 use super::system::CheckedSystem;
 use crate::system::host::event::Event;
@@ -19,7 +18,7 @@ pub(super) const CHECK: &str = "stops-gracefully";
 
 #[derive(Clone, Default)]
 pub(super) struct StopsGracefully {
-    warnings: Counts,
+    notes: Counts,
 }
 
 impl<S: CheckedSystem> Monitor<S> for StopsGracefully {
@@ -56,7 +55,7 @@ impl<S: CheckedSystem> Monitor<S> for StopsGracefully {
             Event::Overdue(grace, text) => {
                 let holds_up = |it: &Disturbance| it.does_to(Harm::HoldsUp, node) && it.is_recent(at, *grace);
                 if !world.disturbances().iter().any(holds_up) {
-                    Coverage::new(WARNED, 0, 1).add_to(text, &mut self.warnings);
+                    Sign::UncleanStop.note(name, text).add_to(&mut self.notes);
                 }
                 return Verdict::Ok;
             }
@@ -67,7 +66,7 @@ impl<S: CheckedSystem> Monitor<S> for StopsGracefully {
                 "when it stopped, `{name}` dropped `{}`; that is harmless only if this request waits for an event",
                 without_numbers(request)
             );
-            Coverage::new(WARNED, 0, 1).add_to(&text, &mut self.warnings);
+            Sign::UncleanStop.note(name, text).add_to(&mut self.notes);
             return Verdict::Ok;
         }
         let summary =
@@ -81,6 +80,6 @@ impl<S: CheckedSystem> Monitor<S> for StopsGracefully {
     }
 
     fn add_counts(&self, counts: &mut Counts) {
-        counts.add(&self.warnings);
+        counts.add(&self.notes);
     }
 }

@@ -3,6 +3,7 @@
 use stormglass_core::history::Outcome;
 use stormglass_core::time::Duration;
 use stormglass_linux::Job;
+use stormglass_subject::recovers::errors::ROUND;
 
 use super::Stimulus;
 use super::protocol::complete;
@@ -27,12 +28,21 @@ pub(super) struct ClientClosure {
     due: Option<String>,
     /// Whether it has got an operation, and has not answered yet.
     is_busy: bool,
+    /// Whether its operation is a round, and whether a host has sent data since that began.
+    is_round: bool,
+    has_heard: bool,
 }
 
 impl ClientClosure {
     pub(super) fn step(&mut self, stimulus: Stimulus, launch: &Launch, member: &Member, cx: &mut Cx<'_>) {
-        if let Stimulus::Invoke(Operation::Test { json, .. }) = &stimulus {
-            self.due = Some(json.clone());
+        match &stimulus {
+            Stimulus::Invoke(Operation::Test { json, kind, .. }) => {
+                (self.due, self.is_round, self.has_heard) = (Some(json.clone()), kind == ROUND, false)
+            }
+            Stimulus::Packet(_, packet) if packet.has_data() => {
+                (self.has_heard, self.host.has_asked) = (true, false)
+            }
+            _ => {}
         }
         if self.question.is_some()
             && let Some(json) = self.due.take()
@@ -83,6 +93,9 @@ impl ClientClosure {
                 Outcome::Ok(Returned::Test { json: json.to_owned(), text: excerpt(text) }.into()),
                 cx,
             ),
+            ["fail", why] if self.is_round && (!self.has_heard || self.host.has_asked) => {
+                complete(Outcome::Info(reason(why)), cx)
+            }
             ["fail", why] => complete(Outcome::Fail(reason(why)), cx),
             ["info", why] => complete(Outcome::Info(reason(why)), cx),
             _ => return,

@@ -33,7 +33,7 @@ use crate::system::host::stack_state::Wanted;
 use crate::system::settings::layout::ip_of;
 use crate::system::workloads::operation::{Operation, Returned};
 use crate::system::workloads::stack::StackStep;
-pub(crate) use calm::why_untested;
+
 pub(crate) use findings::{Findings, check};
 use links::{Conversation, Fetch};
 pub(crate) use links::{NOT_HTTP, TIMEOUT};
@@ -41,8 +41,10 @@ pub(crate) use logins::{WRITTEN, logins};
 use markers::Markers;
 use recovery::{Recovery, Sources};
 pub(crate) use requests::{bytes as request_bytes, read_back, title as request_title};
+pub(crate) use requests::{has_content, repeats, unique_values};
 pub(crate) use suite::{command_suite, errors_of};
 use traffic::Traffic;
+pub(crate) use traffic::is_redirect;
 use visits::Step;
 pub(crate) use visits::Visits;
 
@@ -145,7 +147,7 @@ impl Users {
             return;
         }
         self.traffic.proceed(step, &mut self.visits);
-        self.markers.iter_mut().for_each(|markers| markers.proceed(step, &mut self.visits));
+        markers::proceed(&mut self.markers, step, &mut self.visits);
         let suite = &ClusterState::stack(cx).suite;
         let rested = suite
             .passes

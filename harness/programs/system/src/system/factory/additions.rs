@@ -1,13 +1,13 @@
 //! Adds the results of the first start to a scenario.
 
-use stormglass_files::programs::rehearsed::{Rehearsed, Untested};
+use stormglass_core::finding::Sign;
+use stormglass_files::programs::rehearsed::Rehearsed;
 use stormglass_plan::problem::Problem;
 use stormglass_plan::scenario::Scenario;
 use stormglass_plan::workload::Workload;
 use toml::{Table, Value};
 
 use super::programs::Programs;
-use crate::system::clients::users::why_untested;
 use crate::system::survey::Notes;
 use crate::system::workloads::kind::WORKLOAD;
 use crate::system::workloads::stack;
@@ -30,7 +30,7 @@ pub(super) fn add_users(
     }
     // If the first start has a violation, the runs report that.
     let has_started = rehearsed.is_some();
-    if !has_started && !scenario.known.is_empty() {
+    if !has_started && scenario.known.iter().any(|it| !it.is_about_sweep()) {
         return Err(Problem::new(
             "known",
             "the stack fails without any fault, so its users and its suite cannot run, and no known failure can accept that",
@@ -39,9 +39,9 @@ pub(super) fn add_users(
     }
     let mut rehearsed = rehearsed.unwrap_or_default();
     // Test commands exercise a stack in the place of its users.
-    rehearsed
-        .untested
-        .retain(|it| !has_commands || !matches!(it, Untested::AllRefused | Untested::OnlyEntries));
+    rehearsed.untested.retain(|it| {
+        !has_commands || ![Sign::AllRefused, Sign::OnlyEntries, Sign::UnusedPort].contains(&it.sign)
+    });
     if !rehearsed.has_users() && has_started && !written.objectives.is_empty() {
         return Err(Problem::new(
             "params.stack.objectives",
@@ -50,9 +50,7 @@ pub(super) fn add_users(
     }
     if !rehearsed.has_users() && rehearsed.suite.is_none() && !has_commands {
         scenario.params.remove("stack");
-        let suites = rehearsed.untested.iter().filter(|it| matches!(it, Untested::EarlySuite(_)));
-        rehearsed.gaps.extend(suites.map(why_untested));
-        return Ok(Notes { guesses: Vec::new(), gaps: [rehearsed.gaps, rehearsed.guesses].concat() });
+        return Ok(Notes { guesses: Vec::new(), gaps: rehearsed.guesses, untested: rehearsed.untested });
     }
     let has_own_network = scenario.network.is_some() || scenario.disk.sync.is_some();
     set(&mut scenario.params, "has-own-network", has_own_network.into());
@@ -64,7 +62,7 @@ pub(super) fn add_users(
         scenario.phases.finish = scenario.phases.finish.max(stack::LONGEST_JUDGING);
         turn_off_recovers(scenario);
     }
-    Ok(Notes { guesses: rehearsed.guesses, gaps: rehearsed.gaps })
+    Ok(Notes { guesses: rehearsed.guesses, gaps: Vec::new(), untested: rehearsed.untested })
 }
 
 /// A test command or the check of a stack may take as long as it likes.

@@ -184,7 +184,7 @@ impl OperatingSystem<Programs> for Linux {
     }
 
     fn continues_after_violation(&self, check: &str) -> bool {
-        monitors::CONTINUING.contains(&check)
+        !monitors::STOPPING.contains(&check)
     }
 
     fn details(&self, value: &Traced<'_, Programs>) -> Option<Details> {

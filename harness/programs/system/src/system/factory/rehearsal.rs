@@ -7,11 +7,16 @@ mod suite;
 
 use std::collections::BTreeSet;
 
+use stormglass_core::finding::{Note, Sign};
+use stormglass_core::id::Address;
 use stormglass_core::time::{Duration, Time};
-use stormglass_files::programs::rehearsed::{Rehearsed, Untested, Visit};
+use stormglass_files::programs::Entry;
+use stormglass_files::programs::rehearsed::{Rehearsed, Visit};
 use stormglass_plan::problem::Problem;
 
 use crate::system::host::calls::Call;
+use crate::system::host::event::REFUSED_FILE;
+use crate::system::host::stack_state::Lack;
 use crate::system::nodes::ProgramNode;
 pub(super) use stage::Stage;
 
@@ -30,11 +35,14 @@ pub(super) fn rehearse(stage: &mut Stage<'_>, start: Duration) -> Result<Rehears
     rehearsed.untested.extend(early_suites(stage));
     let servers = databases::rehearse(stage, &mut rehearsed)?;
     let rounds = requests::rehearse(stage, &servers, &mut rehearsed)?;
-    rehearsed.callers = steady_callers(stage, &rounds);
+    rehearsed.callers = steady(stage, &rounds, |service, call| Some((service, call.port)));
+    rehearsed.calls = steady(stage, &rounds, |service, call| Some((service, call.port, call.kind()?)));
     if rehearsed.suite.is_none() {
         rehearsed.untested.extend(idle_requests(stage, &rehearsed, rounds[0]));
     }
     let entries = stage.entries();
+    rehearsed.untested.extend(unused_entries(stage, &rehearsed));
+    rehearsed.untested.extend(lacks(stage));
     let is_published = |service: &str, port| entries.iter().any(|it| it.to == service && it.port == port);
     let (has_requests, has_published) = (
         !rehearsed.requests.is_empty(),
@@ -72,7 +80,7 @@ fn check_objectives(stage: &mut Stage<'_>) -> Result<(), Problem> {
 }
 
 /// A job that looks like a suite has ended with the set-up, so it meets no fault.
-fn early_suites(stage: &mut Stage<'_>) -> Vec<Untested> {
+fn early_suites(stage: &mut Stage<'_>) -> Vec<Note> {
     let (settings, is_named) = (stage.member.settings.clone(), stage.stack().suite.is_some());
     let names = settings.groups.iter().filter(|it| {
         !is_named
@@ -82,15 +90,71 @@ fn early_suites(stage: &mut Stage<'_>) -> Vec<Untested> {
     let ended = names
         .map(|it| it.name)
         .filter(|name| stage.node(stage.nodes_of(name)[0]).is_some_and(|it| !it.is_running()));
-    ended.map(|name| Untested::EarlySuite(name.to_owned())).collect()
+    let note = |name| {
+        Sign::EarlySuite.note(
+            name,
+            format!("`{name}` has ended before the first fault; if it runs tests, add `--test {name}`"),
+        )
+    };
+    ended.map(note).collect()
+}
+
+/// The services with a published port that nothing uses or judges.
+fn unused_entries(stage: &mut Stage<'_>, rehearsed: &Rehearsed) -> Vec<Note> {
+    let (member, mut entries) = (stage.member.clone(), stage.entries());
+    entries.dedup_by(|one, other| one.to == other.to);
+    entries.retain(|entry| {
+        stage
+            .node(stage.nodes_of(&entry.to)[0])
+            .is_some_and(|it| it.is_running() && it.launch().health.is_none())
+    });
+    let calls = stage.state().wiretap.calls_since(Time::ZERO);
+    let is_used = |service: &str| {
+        rehearsed.requests.iter().any(|it| it.entry.to == service)
+            || rehearsed.databases.iter().any(|it| it.service == service)
+            || rehearsed.untested.iter().any(|it| it.subject == service)
+            || calls.iter().any(|it| it.caller.node().is_some() && member.service_of(it.callee) == service)
+    };
+    let note = |Entry { to, port, .. }: Entry| {
+        let text = format!(
+            "nothing uses the port {port} of `{to}`; add a request of plain HTTP with `to: {to}`, a suite that uses it, or a health check"
+        );
+        Sign::UnusedPort.note(to, text)
+    };
+    entries.into_iter().filter(|it| !is_used(&it.to)).map(note).collect()
+}
+
+/// What the services have lacked while they served requests. Their work may then have been left out without an error.
+fn lacks(stage: &mut Stage<'_>) -> Vec<Note> {
+    let member = stage.member.clone();
+    let note = |(host, lack): &(Address, Lack)| match (member.service_of(*host), lack) {
+        (service, Lack::Host(name)) => {
+            let text = format!(
+                "a request makes `{service}` call {name}, which the project lacks, so that work is not tested; add a service with this name in `aliases`"
+            );
+            Some(Sign::OutsideCall.note(name, text))
+        }
+        (_, Lack::Call(call)) if call.starts_with(REFUSED_FILE) => None,
+        (service, Lack::Call(call)) => {
+            let text = format!(
+                "a request makes `{service}` use {call}, which the simulation refuses, so it may work otherwise than on Linux"
+            );
+            Some(Sign::UnsupportedCall.note(call, text))
+        }
+    };
+    stage.state().lacks.iter().filter_map(note).collect()
 }
 
 /// Why the requests of the users, which began at this time, test nothing.
-fn idle_requests(stage: &mut Stage<'_>, rehearsed: &Rehearsed, since: Time) -> Option<Untested> {
+fn idle_requests(stage: &mut Stage<'_>, rehearsed: &Rehearsed, since: Time) -> Option<Note> {
+    const REMEDY: &str =
+        "write real requests under `requests`, with a token under `headers` if they need one";
     let (member, requests) = (stage.member.clone(), &rehearsed.requests);
     let is_refused = |it: &Visit| !it.reads_back && it.usual.iter().any(|error| error.starts_with('4'));
     if !requests.is_empty() && requests.iter().all(is_refused) {
-        return Some(Untested::AllRefused);
+        return Some(
+            Sign::AllRefused.note("requests", format!("each request of the users is refused; {REMEDY}")),
+        );
     }
     let groups = &member.settings.groups;
     let entries = groups.iter().filter(|group| requests.iter().any(|it| it.entry.to == group.name));
@@ -103,19 +167,26 @@ fn idle_requests(stage: &mut Stage<'_>, rehearsed: &Rehearsed, since: Time) -> O
         member.group_of(call.caller).is_some()
             && member.service_of(call.caller) != member.service_of(call.callee)
     };
-    (has_behind && !stage.state().wiretap.calls_since(since).iter().any(is_inner))
-        .then_some(Untested::OnlyEntries)
+    (has_behind && !stage.state().wiretap.calls_since(since).iter().any(is_inner)).then(|| {
+        Sign::OnlyEntries.note(
+            "requests",
+            format!("no request of the users reaches a service behind the published ports; {REMEDY}"),
+        )
+    })
 }
 
-/// The services that have called a port in each round of requests.
-fn steady_callers(stage: &mut Stage<'_>, rounds: &[Time]) -> Vec<(String, u16)> {
+/// The keys of the calls that services have made in each round of requests.
+fn steady<K: Ord + Clone>(
+    stage: &mut Stage<'_>,
+    rounds: &[Time],
+    key: fn(String, &Call) -> Option<K>,
+) -> Vec<K> {
     let (member, state) = (stage.member.clone(), stage.state());
     let of_round = |round: &[Time]| {
         let calls = state.wiretap.calls_since(round[0]).into_iter().filter(|it| it.began < round[1]);
         let calls = calls.filter(|it| it.executed.is_some() && it.failure().is_none());
-        let of_services = calls.filter_map(|it| {
-            Some((member.group_of(it.caller).filter(|it| !it.is_spared)?.name.to_owned(), it.port))
-        });
+        let of_services = calls
+            .filter_map(|it| key(member.group_of(it.caller).filter(|it| !it.is_spared)?.name.to_owned(), it));
         BTreeSet::from_iter(of_services)
     };
     let common = rounds.windows(2).map(of_round).reduce(|one, other| &one & &other);

@@ -190,10 +190,7 @@ impl Tested {
         subject.checks().iter().for_each(|check| secrets::add_public(check.name));
 
         let settings = Settings::read(&scenario.params)?;
-        if settings.set_up.stack.is_none() && notes.gaps.is_empty() {
-            return Ok(Adapted { subject, scenario, survey: None, warnings: Vec::new() });
-        }
-        let mut warnings = notes.gaps.clone();
+        let (mut warnings, untested) = (notes.gaps.clone(), notes.untested.clone());
         // An experiment has phases of its own.
         let has_survey = settings.stack.is_some() && settings.change.is_empty() && scenario.faults.is_empty();
         if settings.stack.is_some() && !has_survey {
@@ -203,7 +200,7 @@ impl Tested {
             );
         }
         let survey = has_survey.then(|| Box::new(StackSurvey::new(observe, notes)) as _);
-        Ok(Adapted { subject, scenario, survey, warnings })
+        Ok(Adapted { subject, scenario, survey, notes: untested, warnings })
     }
 }
 

@@ -16,6 +16,7 @@ use std::collections::BTreeMap;
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 use stormglass_core::commons::Noticed;
+use stormglass_core::evidence::IS_EVALUATED;
 use stormglass_core::time::Duration;
 
 use super::cluster_state::{ClusterState, Seen};
@@ -206,7 +207,7 @@ fn evaluate(assertion: &Value, cx: &mut Cx<'_>) -> Option<()> {
         false => String::new(),
     };
     match kind {
-        "always" if must_hit => cx.sometimes(interned(&format!("{name}{checksum} is evaluated")), is_hit),
+        "always" if must_hit => cx.sometimes(interned(&format!("{name}{checksum}{IS_EVALUATED}")), is_hit),
         "sometimes" | "reachable" => {
             cx.sometimes(interned(&format!("{name}{checksum}")), is_hit && holds);
             // Saved plans wait for the name without a checksum.

@@ -74,6 +74,11 @@ impl Call {
         requests::class(&self.name)
     }
 
+    /// The checksum of its class, if it has a name.
+    pub(crate) fn kind(&self) -> Option<String> {
+        (!self.name.is_empty()).then(|| format!("{:08x}", crc32fast::hash(self.class().as_bytes())))
+    }
+
     /// Its name for people.
     pub(crate) fn title(&self) -> String {
         if self.name.is_empty() { format!("a request to port {}", self.port) } else { self.name.clone() }

@@ -27,6 +27,7 @@ use super::event::{Event, Message, Timer};
 use super::journal::Entry;
 use super::member::Member;
 use super::shell::ShellSession;
+use super::thread_log::ThreadLog;
 use super::{assertions, prepared, triggers};
 use crate::system::output::evidence::{Cures, Evidence, Log};
 use crate::system::output::text::printable;
@@ -79,8 +80,11 @@ pub(crate) struct HostDriver {
     lag: Duration,
     /// Its container starts with this address in the next step.
     pub(crate) starts_at: Option<Ipv4Addr>,
+    /// Whether it has sent data or begun a connection since its client has last reset this.
+    pub(crate) has_asked: bool,
     /// Whether it has sent data to a client, or has acknowledged some.
     pub(crate) has_answered: bool,
+    pub(crate) threads: ThreadLog,
     pub(crate) faults: ActiveFaults,
     pub(crate) asserted: assertions::Reader,
     /// A command of the user who looks inside.
@@ -104,6 +108,7 @@ impl Clone for HostDriver {
             machine: self.machine.as_ref().map(copy),
             unfinished,
             log,
+            threads: self.threads.clone(),
             asserted: self.asserted.clone(),
             shell: None,
             ..*self
@@ -264,6 +269,7 @@ impl HostDriver {
         if let Some(count @ 1..) = self.machine.as_mut().map(take_disturbed_lookups) {
             cx.commons().noticed.push(Noticed::DisturbedLookups(count));
         }
+        self.machine.iter().for_each(|machine| self.threads.note_step(elapsed, machine.thread_counts()));
         let mut events = Vec::new();
         for notice in step.notices {
             self.notice(notice, member, launch, cx, &mut events);

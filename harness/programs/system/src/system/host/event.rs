@@ -3,6 +3,7 @@
 use std::fmt;
 
 use serde::{Deserialize, Serialize, Serializer};
+use stormglass_core::finding::Note;
 use stormglass_core::time::Duration;
 use stormglass_core::trace::Details;
 
@@ -18,7 +19,7 @@ pub(crate) const OUTPUT: &str = "| ";
 /// The text of a message begins with this if it carries nothing.
 pub(crate) const ROUTINE: &str = "(";
 /// The released `Notice::Refused` has only a name, which begins with this for a file.
-const REFUSED_FILE: &str = "the file /";
+pub(crate) const REFUSED_FILE: &str = "the file /";
 
 /// An assertion that has held.
 #[derive(Clone, Serialize)]
@@ -137,8 +138,9 @@ pub(crate) enum Event {
     },
     /// A thread is preempted. The text is no part of the digest, because it depends on the symbols of files.
     Preempted(#[serde(skip)] String),
-    /// The report must warn of this.
-    Warning(String),
+    /// A finding that is no verdict. Digests have only its text.
+    #[serde(rename = "Warning", serialize_with = "text_of")]
+    Note(Note),
     /// The run cannot continue. This is no verdict on the programs.
     Error(String),
     /// The script has returned, or has failed.
@@ -166,7 +168,7 @@ pub(crate) enum Event {
         /// Whether its process has ended at once.
         is_abandoned: bool,
     },
-    /// A server still runs at the end of its grace period, which was this long. The text is the warning of that.
+    /// A server still runs at the end of its grace period, which was this long. The text says so.
     Overdue(Duration, String),
     /// A job or server that others need not have cannot start.
     GivenUp,
@@ -188,6 +190,9 @@ pub(crate) enum Finding {
     Violated {
         check: &'static str,
         rule: String,
+        /// What has gone wrong, if the rule does not say that.
+        #[serde(skip)]
+        symptom: String,
         summary: String,
         evidence: Vec<String>,
     },
@@ -195,7 +200,8 @@ pub(crate) enum Finding {
         check: &'static str,
         reason: String,
     },
-    Warning(String),
+    #[serde(rename = "Warning", serialize_with = "text_of")]
+    Note(Note),
 }
 
 /// Code of the user has failed.
@@ -226,6 +232,10 @@ pub(crate) enum Progress {
         what: String,
         evidence: Evidence,
     },
+}
+
+fn text_of<S: Serializer>(note: &Note, serializer: S) -> Result<S::Ok, S::Error> {
+    serializer.serialize_str(&note.text)
 }
 
 /// A serialized event has only the kind of its excuse, so that further facts do not change it.
@@ -262,8 +272,8 @@ impl Event {
             Event::Output(line) | Event::Held(Held { line, .. }) => Details::Output(line.as_str().into()),
             // A server may probe dozens of these at each start. The figures and the evidence of an exit name them.
             Event::Refused(name) if name.starts_with(REFUSED_FILE) => Details::Routine,
-            // The report lists its warnings, which are about the scenario and explain no failure.
-            Event::Warning(_) => Details::Routine,
+            // The report lists its notes, which explain no failure.
+            Event::Note(_) => Details::Routine,
             Event::Stack(finding) if !matches!(finding, Finding::Violated { .. }) => Details::Routine,
             Event::Preempted(_) => Details::Preemption,
             _ => Details::Notable,
@@ -313,7 +323,7 @@ impl fmt::Debug for Event {
             Event::SetUp => f.write_str("the set-up has ended"),
             Event::Runs(command) => write!(f, "runs {command}"),
             Event::Preempted(text) => write!(f, "preempted {text}"),
-            Event::Warning(text) | Event::Platform(text) | Event::Down(text) => f.write_str(text),
+            Event::Note(Note { text, .. }) | Event::Platform(text) | Event::Down(text) => f.write_str(text),
             Event::Overdue(grace, _) => write!(f, "still runs {grace} after its stop signal"),
             Event::Dropped { request, .. } => write!(f, "drops the request `{request}`"),
             Event::GivenUp => {

@@ -28,10 +28,21 @@ pub(crate) struct StackState {
     pub(crate) were_unsteady: SortedSet<Address>,
     /// When a caller has last tried an address that a container has left, with both of them.
     pub(crate) old_address: Option<(Time, Address, Address)>,
+    /// What services have lacked in the rehearsal, while users or tests waited for them.
+    pub(crate) lacks: SortedSet<(Address, Lack)>,
     pub(crate) suite: Suite,
     /// When the health check of each ready node was last judged, and when each node has exited the last two times.
     pub(crate) probed: SortedMap<Address, Time>,
     exits: SortedMap<Address, [Time; 2]>,
+}
+
+/// What the simulation does not have.
+#[derive(Clone, PartialEq, Eq, PartialOrd, Ord)]
+pub(crate) enum Lack {
+    /// A name or an address outside of the project.
+    Host(String),
+    /// A system call, or a special file.
+    Call(String),
 }
 
 /// Something that a node has logged or undergone.
@@ -68,6 +79,7 @@ pub(crate) struct Pass {
     pub(crate) exit: Option<Exit>,
     /// Each test of its JUnit files, with its message if it has failed.
     pub(crate) tests: Vec<(String, Option<String>)>,
+    pub(crate) skipped: Vec<String>,
     pub(crate) output: Vec<String>,
 }
 
@@ -141,6 +153,7 @@ impl Pass {
 
     /// A test that has passed in the rehearsal fails if it no longer runs. `passing` has the checksums of their names.
     pub(crate) fn fail_missing_tests(&mut self, mut skipped: Vec<String>, passing: &[String]) {
+        self.skipped.clone_from(&skipped);
         skipped.retain(|name| {
             passing.contains(&checksum(name)) && self.tests.iter().all(|(own, _)| own != name)
         });

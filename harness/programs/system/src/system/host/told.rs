@@ -1,6 +1,8 @@
 //! What the closures of a test in Rust tell the simulation, on any of its hosts.
 
+use stormglass_core::finding::Sign;
 use stormglass_plan::script::CHECK as SCRIPT;
+use stormglass_plan::script::TASKS_LEFT;
 
 use super::cluster_state::ClusterState;
 use super::context::Cx;
@@ -33,7 +35,10 @@ pub(super) fn take(words: &[String], member: &Member, cx: &mut Cx<'_>) -> bool {
         [verb, place, message] if verb == "panic" => {
             cx.emit(Event::Panicked(Failure::new(message, Some(place))));
         }
-        [verb, text] if verb == "warn" => cx.emit(Event::Warning(printable(text.as_bytes()))),
+        [verb, text] if verb == "advise" => {
+            cx.emit(Event::Note(Sign::TestCode.note("closure", printable(text.as_bytes()))))
+        }
+        [verb] if verb == "tasks-left" => cx.emit(Event::Note(Sign::OpenTask.note(SCRIPT, TASKS_LEFT))),
         _ => return false,
     }
     true

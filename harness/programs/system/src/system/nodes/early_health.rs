@@ -3,6 +3,7 @@
 //! The entry points of databases start a temporary server that only local programs reach. On a real machine, a check may fall into that
 //! time. Here it rarely does, because computing takes no time. So further checks run while a container listens only locally.
 
+use stormglass_core::finding::Sign;
 use stormglass_core::time::Duration;
 use stormglass_files::programs::Dependency;
 
@@ -21,9 +22,9 @@ impl ProgramNode {
         match self.open_port() {
             Some(port) if std::mem::take(&mut self.service.probes.has_passed_early) => {
                 let name = self.group().name;
-                cx.emit(Event::Warning(format!(
+                cx.emit(Event::Note(Sign::StartOrder.note(name, format!(
                     "the health check of `{name}` passes before it listens on the port {port}, so under Docker, other services may start too early; let the check use that port"
-                )));
+                ))));
             }
             Some(_) => {}
             None => self.await_early_probe(cx),

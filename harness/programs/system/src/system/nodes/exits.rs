@@ -1,5 +1,6 @@
 //! What follows an exit of a node's program: an error, another start, or nothing.
 
+use stormglass_core::finding::Sign;
 use stormglass_core::time::Duration;
 use stormglass_files::programs::{Dependency, Restart};
 use stormglass_linux::Exit;
@@ -71,9 +72,12 @@ impl ProgramNode {
             return;
         }
         if meaning == Meaning::Excused(Excuse::RestartPolicy) && incarnation.is_ready {
-            cx.emit(Event::Warning(format!(
-                "`{}` has exited after it was ready, and only `restart` has brought it back",
-                group.name
+            cx.emit(Event::Note(Sign::ExcusedExit.note(
+                group.name,
+                format!(
+                    "`{}` has exited after it was ready, and only `restart` has brought it back",
+                    group.name
+                ),
             )));
         }
         self.service.restarts += u32::from(meaning == Meaning::Excused(Excuse::RestartPolicy));

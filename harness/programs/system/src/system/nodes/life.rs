@@ -1,5 +1,6 @@
 //! Starts and stops the container or program of a node.
 
+use stormglass_core::finding::Sign;
 use stormglass_core::time::Duration;
 use stormglass_files::programs::Restart;
 use stormglass_linux::{Exit, Job, Unanswered, awaits_syncs, containers};
@@ -77,7 +78,7 @@ impl ProgramNode {
             let reached = ClusterState::of(cx).reached(self.id());
             if reached.has_started && !reached.has_finished && (reached.has_served || reached.has_listened) {
                 let name = self.group().name;
-                cx.emit(Event::Warning(format!("`{name}` has no `restart`, so Docker would leave it down after a crash or a reboot; here it starts again")));
+                cx.emit(Event::Note(Sign::RestartPolicy.note(name, format!("`{name}` has no `restart`, so Docker would leave it down after a crash or a reboot; here it starts again"))));
             }
         }
     }
@@ -89,7 +90,7 @@ impl ProgramNode {
             && ClusterState::of(cx).reached(self.id()).has_served
         {
             let name = self.group().name;
-            cx.emit(Event::Warning(format!("`{name}` stops with status 0 and restarts only on failure, so Docker would leave it down after a clean reboot; use `unless-stopped`")));
+            cx.emit(Event::Note(Sign::RestartPolicy.note(name, format!("`{name}` stops with status 0 and restarts only on failure, so Docker would leave it down after a clean reboot; use `unless-stopped`"))));
         }
     }
 
@@ -143,7 +144,7 @@ impl ProgramNode {
             let Unanswered { line: request, age, is_usual, is_abandoned, .. } = dropped;
             if self.serves_only_services(cx) {
                 let (name, request) = (self.group().name, without_numbers(&request));
-                cx.emit(Event::Warning(format!("when it stopped, `{name}` dropped `{request}`; no user waited for it, but its caller must send it again")));
+                cx.emit(Event::Note(Sign::UncleanStop.note(name, format!("when it stopped, `{name}` dropped `{request}`; no user waited for it, but its caller must send it again"))));
             } else {
                 cx.emit(Event::Dropped { request, age, is_usual, is_abandoned });
             }

@@ -1,5 +1,6 @@
 //! What the lines, exits and syncs of its programs mean to a node.
 
+use stormglass_core::finding::Sign;
 use stormglass_core::system::Role;
 use stormglass_core::time::Duration;
 use stormglass_linux::{Exit, Stream};
@@ -137,10 +138,10 @@ impl ProgramNode {
         let seconds = cx.elapsed().since(incarnation.began).as_millis() / 1_000;
         if keeps_output && incarnation.printed > FAST_OUTPUT * seconds.max(60) {
             incarnation.printed = 0;
-            cx.emit(Event::Warning(format!(
+            cx.emit(Event::Note(Sign::LargeLog.note(self.group().name, format!(
                 "`{}` at times prints at a rate of more than 1 GB a day, and by default Docker keeps all of it until the disk is full; set `max-size` in its `logging`",
                 self.group().name
-            )));
+            ))));
         }
     }
 

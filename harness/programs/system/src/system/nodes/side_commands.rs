@@ -1,5 +1,6 @@
 //! The commands that a node runs beside its program: health checks, `once-ready`, and test commands.
 
+use stormglass_core::finding::Sign;
 use stormglass_core::history::Outcome;
 use stormglass_core::id::ClientId;
 use stormglass_core::time::Duration;
@@ -45,7 +46,7 @@ impl ProgramNode {
             if start.stage == command_starts::Stage::Unwanted {
                 start.note_kill();
                 if !ClusterState::of(cx).starts.has_passed {
-                    cx.emit(Event::Warning(format!("in some runs, no driver had ended when {name} was killed for the last command; does it hang?")));
+                    cx.emit(Event::Note(Sign::IdleCommands.note(name.to_string(), format!("in some runs, no driver had ended when {name} was killed for the last command; does it hang?"))));
                 }
                 self.job_of(helper).into_iter().for_each(|job| self.kill_helper(job, cx));
             } else if let Stage::Running(_) = stage {
@@ -56,10 +57,10 @@ impl ProgramNode {
             } else {
                 start.stage =
                     command_starts::Stage::Ended(Outcome::Fail("its container does not run".into()));
-                cx.emit(Event::Warning(format!(
+                cx.emit(Event::Note(Sign::IdleCommands.note(name.to_string(), format!(
                     "{name} cannot run, because `{}` has exited; keep it running, as with `sleep infinity`",
                     self.group().name
-                )));
+                ))));
             }
             ClusterState::change(&self.member, cx, |_| ());
         }

@@ -3,6 +3,7 @@
 use std::collections::BTreeSet;
 use std::net::Ipv4Addr;
 
+use stormglass_core::finding::Sign;
 use stormglass_core::id::{Address, NodeId};
 use stormglass_core::time::Duration;
 use stormglass_files::programs::{Dependency, Restart};
@@ -93,9 +94,9 @@ impl ProgramNode {
 
     /// Its first start has failed, and the other groups go on without it.
     pub(super) fn give_up(&mut self, why: &str, cx: &mut Cx<'_>) {
-        cx.emit(Event::Warning(format!(
-            "the optional service `{}` is not tested, because it {why}",
-            self.group().name
+        cx.emit(Event::Note(Sign::OptionalService.note(
+            self.group().name,
+            format!("the optional service `{}` is not tested, because it {why}", self.group().name),
         )));
         cx.emit(Event::GivenUp);
         ClusterState::note(&self.member, cx, |reached| reached.is_given_up = true);
@@ -116,9 +117,9 @@ impl ProgramNode {
             && self.listens()
         {
             let (name, own) = (other.name, self.group().name);
-            cx.emit(Event::Warning(format!(
+            cx.emit(Event::Note(Sign::StartOrder.note(name, format!(
                 "`{name}` connects to `{own}` at its start, and waits only until that has started; under Docker, `{own}` may not listen yet, which is not tested, so wait until it is healthy"
-            )));
+            ))));
         }
     }
 
@@ -135,9 +136,9 @@ impl ProgramNode {
             && !with_dependencies(groups, self.group).contains(&other)
         {
             let (own, other) = (self.group().name, groups[other].name);
-            cx.emit(Event::Warning(format!(
+            cx.emit(Event::Note(Sign::StartOrder.note(own, format!(
                 "`{own}` looks up `{other}` at its start, and does not wait for it; under Docker, that name may not exist yet, which is not tested, so add `depends_on` or `restart`"
-            )));
+            ))));
         }
     }
 
@@ -177,7 +178,7 @@ impl ProgramNode {
             && self.member.settings.promises.workload != WorkloadKind::Commands
         {
             let name = self.group().name;
-            cx.emit(Event::Warning(format!("`{name}` listens on no port after {SILENT} and has no health check, so it counts as ready whatever it does")));
+            cx.emit(Event::Note(Sign::StartOrder.note(name, format!("`{name}` listens on no port after {SILENT} and has no health check, so it counts as ready whatever it does"))));
         }
         self.become_ready(cx);
     }

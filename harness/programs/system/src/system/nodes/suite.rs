@@ -11,7 +11,12 @@ use crate::system::host::event::{Event, Timer};
 use crate::system::host::stack_state::{Pass, Wanted};
 
 impl ProgramNode {
-    pub(super) fn is_suite(&self) -> bool {
+    /// Whether a script judges the run.
+    pub(crate) fn has_script(&self) -> bool {
+        self.member.settings.script.is_some()
+    }
+
+    pub(crate) fn is_suite(&self) -> bool {
         self.member.is_suite(self.member.address)
     }
 

@@ -2,6 +2,7 @@
 
 use std::net::Ipv4Addr;
 
+use stormglass_core::finding::Sign;
 use stormglass_core::time::Duration;
 use stormglass_linux::net::Packet;
 use stormglass_linux::{Exit, Job};
@@ -25,7 +26,7 @@ pub(super) enum Order {
         text: String,
         ends_wait: bool,
     },
-    Warn(String),
+    Doubt(String),
     End(Option<Failure>),
 }
 
@@ -63,7 +64,7 @@ impl ScriptProcess {
                     self.host.answer(question, &text);
                     self.host.head_start = if ends_wait { REACTION } else { self.host.head_start };
                 }
-                Order::Warn(text) => cx.emit(Event::Warning(text)),
+                Order::Doubt(text) => cx.emit(Event::Note(Sign::OpenTask.note("wait", text))),
                 Order::End(failure) => {
                     self.has_ended = true;
                     cx.emit(Event::ScriptEnded(failure));

@@ -103,13 +103,13 @@ impl Stage {
                         .waits
                         .iter()
                         .map(|it| it.place.as_deref().map(|place| format!(" at {}", excerpt(place))));
-                    let warning = |place: Option<String>| {
-                        Order::Warn(format!(
+                    let doubt = |place: Option<String>| {
+                        Order::Doubt(format!(
                             "the script has ended before its wait{} did",
                             place.unwrap_or_default()
                         ))
                     };
-                    self.process.orders.extend(places.map(warning));
+                    self.process.orders.extend(places.map(doubt));
                     return Err(world.steps().heal().err().map(|why| Failure::new(&why, None)));
                 }
                 Request::Ended(failure) => return Err(failure),

@@ -1,5 +1,6 @@
 //! Runs a stack without faults, and derives its experiments from what it has done.
 
+use stormglass_core::finding::Note;
 use stormglass_core::time::{Duration, Time};
 use stormglass_core::verdict::Verdict;
 use stormglass_explore::Report;
@@ -41,7 +42,7 @@ impl Design {
             (calm.network, calm.disk.sync) = (Network::default(), Latency::Constant(SYNC));
             calm.network.link.latency = Latency::Constant(LATENCY);
         }
-        let Notes { guesses, gaps } = notes;
+        let (guesses, gaps) = (notes.guesses, notes.untested.iter().map(Note::sentence).collect());
         let overview = Resilience {
             guesses,
             gaps,
@@ -90,6 +91,7 @@ impl Design {
             }));
         }
         design.overview.planned = design.settings.len();
+        design.overview.until_last_cell = design.overview.until_last_cell.max(1);
         Some(design)
     }
 
@@ -100,7 +102,7 @@ impl Design {
         let is_partial = |it: &Observed| {
             let mut failed = report.verdicts.iter().filter(|it| !it.is_ok()).map(Verdict::check);
             let has_worked = it.visits.len() > 0 && it.visits.first_failure().is_none();
-            failed.all(|name| name == check::EXERCISED || name == check::WORKS && has_worked)
+            failed.all(|name| name == check::WORKS && has_worked)
         };
         let passed = observed.clone().filter(|it| report.verdict.is_ok() || is_partial(it));
         if passed.is_none() {
@@ -128,6 +130,7 @@ impl Design {
             return;
         };
         self.settings.extend(cells::all(&calm, driver, &window, stack.outage));
+        self.overview.until_last_cell = self.settings.len();
         self.add_tries(tries::all(&calm, driver, &window), stack);
     }
 

@@ -1,4 +1,4 @@
-//! Replays conversations that were recorded with PostgreSQL 15, MariaDB 10.11, MySQL 8.0 and 9.6, Redis 7.0, MongoDB 8.3 and etcd 3.4.
+//! Replays conversations that were recorded with PostgreSQL 15, MariaDB 10.11, MySQL 8.0 and 9.6, Redis 7.0 and 8.8, MongoDB 8.3 and etcd 3.4.
 //!
 //! The first line of a transcript is `open KIND USER PASSWORD DATABASE`, with `-` for a default. Each task has a line `begin TASK`,
 //! percent-encoded lines for the bytes of the probe (`>`) and of the server (`<`), and a line `= REPLY`.
@@ -110,6 +110,7 @@ fn parse_exchange(section: &str) -> Exchange {
         "LogIn" => Task::LogIn,
         "Prepare" => Task::Prepare,
         "ReadAll" => Task::ReadAll,
+        "AskLoss" => Task::AskLoss,
         write => Task::Write(
             write.trim_matches(|c: char| !c.is_ascii_digit()).parse().expect("a write has a marker"),
         ),

@@ -47,8 +47,8 @@ fn a_system_that_stops_for_ever_fails() {
 }
 
 #[test]
-fn a_system_without_a_promise_may_fail_often_or_for_long() {
-    assert_eq!(violated(&Toy { errors: 50, ..Toy::default() }, &[pause()]), [""]);
+fn a_system_without_a_promise_may_fail_for_long_but_not_often() {
+    assert_eq!(violated(&Toy { errors: 50, ..Toy::default() }, &[pause()]), ["recovers"]);
     assert_eq!(violated(&Toy { refuses: vec![(secs(2), secs(20))], ..Toy::default() }, &[pause()]), [""]);
 }
 

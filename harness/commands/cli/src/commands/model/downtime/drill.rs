@@ -93,7 +93,7 @@ impl Runs {
                 "the downtime of `{name}` cannot be measured in seed {seed}: {reason}"
             )));
         }
-        let mut warnings = tally.checked().warnings();
+        let mut warnings = Vec::new();
         let is_incomplete = self.cut_short.is_some()
             || tally.first_unknown.is_some()
             || tally.missing(scenario).is_some()

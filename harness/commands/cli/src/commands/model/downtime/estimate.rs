@@ -72,7 +72,8 @@ impl Estimate {
             ),
         ];
         for drill in &self.drills {
-            lines.extend(drill.warnings.iter().map(|warning| format!("warning: {}: {warning}", drill.name)));
+            lines
+                .extend(drill.warnings.iter().map(|warning| format!("undecided: {}: {warning}", drill.name)));
         }
         lines.extend(self.objective.map(|objective| self.answer(objective)));
         lines.join("\n")

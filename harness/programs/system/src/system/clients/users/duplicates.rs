@@ -5,6 +5,7 @@
 
 use std::ops::RangeInclusive;
 
+use stormglass_core::finding::Sign;
 use stormglass_core::time::Time;
 
 use super::findings::{Findings, check};
@@ -47,11 +48,11 @@ pub(super) fn judge(state: &StackState, member: &Member, findings: &mut Findings
                 continue;
             }
             Some((_, other)) if other.inserts + other.other_writes > 0 => {
-                findings.undecided(check::ONCE, format!("when the answer is lost, `{caller}` sends `{name}` again, and `{callee}` writes both times; send an `Idempotency-Key`, or accept that with `checks: [-{}]`", check::ONCE));
+                findings.undecided(check::ONCE, format!("when the answer is lost, `{caller}` sends `{name}` again, and `{callee}` writes both times; send an `Idempotency-Key`"));
                 continue;
             }
             _ => {
-                findings.warn(format!("when the answer is lost, `{caller}` sends `{name}` again, and `{callee}` executes it twice; that is harmless only if it is idempotent"));
+                findings.note(Sign::RepeatedRequest.note(callee, format!("when the answer is lost, `{caller}` sends `{name}` again, and `{callee}` executes it twice; that is harmless only if it is idempotent")));
                 continue;
             }
         };

@@ -1,5 +1,6 @@
 //! What the users have found when the run ends.
 
+use stormglass_core::finding::Note;
 use stormglass_core::time::Time;
 use stormglass_explore::resilience::{Measured, TestResult};
 
@@ -8,7 +9,7 @@ use crate::system::host::event::Finding;
 /// The names of the checks.
 pub(crate) mod check {
     pub(crate) const WORKS: &str = "works-without-faults";
-    pub(crate) const EXERCISED: &str = "stack-exercised";
+
     pub(crate) const WRITES_KEPT: &str = "writes-kept";
     pub(crate) const RECOVERS: &str = "stack-recovers";
     pub(crate) const REQUESTS_END: &str = "requests-end";
@@ -25,7 +26,7 @@ pub(crate) struct Findings {
     pub(crate) violated: Vec<&'static str>,
     pub(crate) measured: Option<Measured>,
     pub(crate) tests: Vec<(String, TestResult)>,
-    pub(crate) warnings: Vec<String>,
+    pub(crate) figures: Vec<String>,
     /// Whether the suite has failed under the fault, although none of its requests has.
     pub(crate) has_suspect: bool,
     /// When a request of the suite first failed in a pass that failed. Its tests may have left data behind.
@@ -46,18 +47,29 @@ impl Findings {
         summary: String,
         evidence: Vec<String>,
     ) {
+        self.violated_by(check, (rule, String::new()), summary, evidence);
+    }
+
+    /// The same with what has gone wrong, which an entry of `known` must name too.
+    pub(super) fn violated_by(
+        &mut self,
+        check: &'static str,
+        (rule, symptom): (String, String),
+        summary: String,
+        evidence: Vec<String>,
+    ) {
         self.violated.push(check);
-        self.events.push(Finding::Violated { check, rule, summary, evidence });
+        self.events.push(Finding::Violated { check, rule, symptom, summary, evidence });
     }
 
     pub(super) fn undecided(&mut self, check: &'static str, reason: String) {
         self.events.push(Finding::Undecided { check, reason });
     }
 
-    pub(super) fn warn(&mut self, text: String) {
-        if !self.warnings.contains(&text) {
-            self.warnings.push(text.clone());
-            self.events.push(Finding::Warning(text));
+    pub(super) fn note(&mut self, note: Note) {
+        if !self.figures.contains(&note.text) {
+            self.figures.push(note.text.clone());
+            self.events.push(Finding::Note(note));
         }
     }
 

@@ -7,37 +7,50 @@ use super::findings::{Findings, check};
 use super::objectives::applies;
 use crate::system::workloads::stack::Recover;
 
-/// What users have created must last, unless an objective bounds its loss. Markers must last if an objective says so, because a cache may forget.
-pub(super) fn judge(measured: &Measured, run: &Recover, objectives: &[Objective], findings: &mut Findings) {
+/// What users have created must last, and so must the markers that a database promises to keep, unless an objective bounds their loss.
+/// `restarted` says whether a fault of this run has taken a service down.
+pub(super) fn judge(
+    measured: &Measured,
+    (run, restarted): (&Recover, &dyn Fn(&str) -> bool),
+    objectives: &[Objective],
+    findings: &mut Findings,
+) {
     let is_cell = !run.service.is_empty();
-    // Outside of the cells, a loss cannot be ascribed to one fault of one service.
-    let is_bounded = objectives.iter().any(|it| match is_cell {
-        true => applies(it, run) && it.lost_writes.is_some(),
-        false => it.lost_writes > Some(0),
-    });
-    let forbids = |loss: &Loss, it: &Objective| {
-        it.lost_writes == Some(0) && it.fault.is_none() && it.service.as_ref().is_none_or(|it| loss.is_in(it))
-    };
     for loss in &measured.losses {
-        let must_last = match loss.is_request {
-            true => !is_bounded,
-            false => !is_cell && objectives.iter().any(|it| forbids(loss, it)),
+        // Outside of the cells, a loss cannot be ascribed to one fault.
+        let is_about = |it: &&Objective| {
+            it.service.as_ref().is_none_or(|it| if loss.is_request { restarted(it) } else { loss.is_in(it) })
         };
-        let Loss { place, written, .. } = loss;
-        match loss.lost.filter(|_| must_last) {
-            Some(0) => findings.judged(check::WRITES_KEPT, *written),
+        let allowed = match is_cell {
+            true if objectives.iter().any(|it| applies(it, run) && it.lost_writes.is_some()) => None,
+            false if objectives.iter().filter(is_about).any(|it| it.lost_writes > Some(0)) => None,
+            false
+                if objectives
+                    .iter()
+                    .filter(is_about)
+                    .any(|it| it.lost_writes == Some(0) && it.fault.is_none()) =>
+            {
+                Some(0)
+            }
+            _ => loss.allowed,
+        };
+        let (Loss { place, written, .. }, Some(allowed)) = (loss, allowed) else { continue };
+
+        match loss.lost {
+            Some(lost) if lost <= allowed => findings.judged(check::WRITES_KEPT, *written),
             Some(lost) => {
                 let rule = format!("acknowledged writes of `{place}` are lost");
-                let help = "if that is intended, allow it with the objective `lost-writes`".to_owned();
                 let summary = format!("{rule}: {lost} of {written}");
-                findings.violated(
-                    check::WRITES_KEPT,
-                    rule,
-                    summary,
-                    Vec::from_iter(loss.is_request.then_some(help)),
-                );
+                let promise = match allowed {
+                    0 => "by its settings, this database keeps each write that it acknowledges".to_owned(),
+                    _ => format!("the settings of this database allow it to lose at most {allowed} of them"),
+                };
+                let help = "if that is intended, allow it with the objective `lost-writes`".to_owned();
+                let evidence =
+                    (!loss.is_request && loss.allowed.is_some()).then_some(promise).into_iter().chain([help]);
+                findings.violated(check::WRITES_KEPT, rule, summary, evidence.collect());
             }
-            None if must_last && measured.recovery.is_some() => findings.undecided(
+            None if loss.is_request || measured.recovery.is_some() => findings.undecided(
                 check::WRITES_KEPT,
                 format!("the acknowledged writes of `{place}` could not be read after the recovery"),
             ),

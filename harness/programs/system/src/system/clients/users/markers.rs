@@ -17,6 +17,9 @@ const EVERY: Duration = Duration::from_millis(100);
 /// A member of a cluster may still be catching up, so a read that misses markers or fails is repeated.
 const READS: u32 = 3;
 const BETWEEN_READS: Duration = Duration::from_secs(1);
+/// A member that has acknowledged a marker within this time takes writes.
+const RECENT: Duration = Duration::from_secs(1);
+
 const PER_PROBE: u64 = 1_000_000_000;
 
 #[derive(Clone)]
@@ -31,12 +34,48 @@ pub(super) struct Markers {
     due: Time,
     last: u64,
     acknowledged: BTreeSet<u64>,
+    /// When the last of them was acknowledged.
+    written: Option<Time>,
     /// When the last task began that the server has answered, and why the last one has failed, if it has.
     pub(super) answered: Time,
     pub(super) error: Option<String>,
     /// How often they have been read; `None` while they are written.
     reads: Option<u32>,
     lost: Option<usize>,
+}
+
+/// Lets the markers of all databases take their next steps.
+pub(super) fn proceed(all: &mut [Markers], step: &mut Step<'_>, visits: &mut Visits) {
+    for index in 0..all.len() {
+        let is_recent = |it: &Markers| {
+            it.written.is_some_and(|at| step.now.since(at) <= RECENT + step.rehearsed.interval)
+        };
+        let is_replaced = all.iter().any(|it| it.may_replace(&all[index]) && is_recent(it));
+        all[index].proceed(is_replaced, step, visits);
+    }
+}
+
+/// The acknowledged and the lost markers of each database.
+pub(super) fn losses<'m>(
+    all: &'m [Markers],
+    is_storm: bool,
+    step: &Step<'_>,
+) -> impl Iterator<Item = Loss> + 'm {
+    let every = EVERY.min(step.rehearsed.interval).as_nanos().max(1);
+    all.iter().filter(|it| !it.acknowledged.is_empty()).map(move |own| {
+        // A replica that takes over may lag behind, and a storm can take the power many times.
+        let has_moved =
+            all.iter().any(|it| it.probe.kind == own.probe.kind && !it.probe.writes && it.written.is_some());
+        let window = own.probe.may_lose.filter(|it| !has_moved && (it.is_zero() || !is_storm));
+        let allowed = window.map(|it| if it.is_zero() { 0 } else { (it.as_nanos() / every) as usize + 2 });
+        Loss {
+            place: own.place.clone(),
+            is_request: false,
+            written: own.acknowledged.len(),
+            lost: own.lost,
+            allowed,
+        }
+    })
 }
 
 impl Markers {
@@ -56,6 +95,7 @@ impl Markers {
             due: step.now,
             last: (index as u64 + 1) * PER_PROBE,
             acknowledged: BTreeSet::new(),
+            written: None,
             answered: Time::ZERO,
             error: None,
             reads: None,
@@ -76,12 +116,15 @@ impl Markers {
         self.reads >= Some(READS)
     }
 
-    pub(super) fn loss(&self) -> Option<Loss> {
-        let written = self.acknowledged.len();
-        (written > 0).then(|| Loss { place: self.place.clone(), is_request: false, written, lost: self.lost })
+    /// Whether it can be another member of the same database.
+    fn may_replace(&self, other: &Markers) -> bool {
+        self.place != other.place
+            && self.probe.kind == other.probe.kind
+            && (self.probe.service == other.probe.service || !self.probe.writes)
     }
 
-    pub(super) fn proceed(&mut self, step: &mut Step<'_>, visits: &mut Visits) {
+    /// It `is_replaced` if such a member takes writes now.
+    fn proceed(&mut self, is_replaced: bool, step: &mut Step<'_>, visits: &mut Visits) {
         if self.due().is_some_and(|due| due <= step.now) {
             self.begin_task(step);
         }
@@ -89,6 +132,7 @@ impl Markers {
         let Some((task, reply)) = conversation.poll(step.network, step.now) else { return };
         self.error = match &reply {
             Reply::Denied(why) | Reply::Failed(why) => Some(why.clone()),
+            Reply::ReadOnly if self.probe.writes && !is_replaced => Some("no member takes writes".to_owned()),
             _ => None,
         };
         if self.error.is_some() {
@@ -100,7 +144,10 @@ impl Markers {
         (self.began, self.due) =
             (None, began + if self.probe.is_public { step.rehearsed.interval } else { EVERY });
         match (task, &reply, &mut self.reads) {
-            (Task::Write(marker), Reply::Ok, _) => _ = self.acknowledged.insert(marker),
+            (Task::Write(marker), Reply::Ok, _) => {
+                self.acknowledged.insert(marker);
+                self.written = Some(step.now);
+            }
             (_, Reply::Markers(found), Some(reads)) => {
                 let kept =
                     BTreeSet::from_iter(found.iter().filter(|it| self.acknowledged.contains(it))).len();

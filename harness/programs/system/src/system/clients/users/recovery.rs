@@ -7,9 +7,11 @@ use stormglass_core::time::{Duration, Time};
 
 use super::causes::{deepest_failure, evidence_of, old_address};
 use super::findings::{Findings, check};
+use super::markers;
 use super::markers::Markers;
 use super::suite::{Attempts, command_suite, judge_first_passes};
 use super::traffic::Traffic;
+use super::visits::short;
 use super::visits::{Step, Visit, Visits};
 use super::{calm, duplicates, losses, objectives};
 use crate::system::host::calls::Call;
@@ -63,6 +65,10 @@ enum Trouble<'t> {
     Database(&'t Markers),
     /// A service has stopped calling a port.
     Silence(&'t str, u16),
+    /// It still does, but nobody makes one kind of its calls, which has this checksum.
+    Idleness(&'t str, u16, &'t str),
+    /// Requests of one kind succeed, but only slowly.
+    Slowness(Visit),
 }
 
 impl Recovery {
@@ -164,8 +170,20 @@ impl Recovery {
         if waited < step.rehearsed.patience + traffic.round() * 2 || stranded.is_some() {
             return false;
         }
-        self.has_recovered = false;
-        self.report(&trouble, visits, findings, step, state);
+        // Requests that succeed can still read what was written.
+        self.has_recovered = matches!(trouble, Trouble::Idleness(..) | Trouble::Slowness(_));
+        // Each kind of request is a finding of its own, so that a known failure of one hides no other.
+        let last = visits.last_failure().filter(|_| matches!(trouble, Trouble::Requests));
+        let since = last.map_or(Time::MAX, |it| {
+            Time::ZERO + it.span.start.since(Time::ZERO).saturating_sub(STABLE.max(traffic.round() * 2))
+        });
+        let others = visits
+            .last_failures(since)
+            .into_iter()
+            .filter(|it| last.is_some_and(|last| last.kind != it.kind));
+        for failure in [last].into_iter().chain(others.map(Some)) {
+            self.report((&trouble, failure), visits, findings, step, state);
+        }
         true
     }
 
@@ -177,7 +195,7 @@ impl Recovery {
     ) -> Option<Trouble<'t>> {
         let failed = visits.last_failure().map_or(self.calm, |it| it.span.start.max(self.calm));
         // Refusals get some time to end too.
-        if visits.still_refused().is_some() && !self.is_out_of_patience(step) {
+        if visits.still_refused().next().is_some() && !self.is_out_of_patience(step) {
             return Some(Trouble::Requests);
         }
         let known_until = traffic.oldest().unwrap_or(step.now);
@@ -193,13 +211,24 @@ impl Recovery {
                 state.wiretap.last_success.get(&(node.into(), *port)).is_none_or(|&at| at <= self.calm)
             })
         };
-        let callers = if traffic.pace.is_some() { &step.rehearsed.callers[..] } else { &[] };
-        callers.iter().find(is_silent).map(|(service, port)| Trouble::Silence(service, *port))
+        traffic.pace?;
+        if let Some((service, port)) = step.rehearsed.callers.iter().find(is_silent) {
+            return Some(Trouble::Silence(service, *port));
+        }
+        let made = state
+            .wiretap
+            .calls_since(self.calm)
+            .into_iter()
+            .filter(|it| it.executed.is_some() && it.caller != step.member.address);
+        let made = BTreeSet::from_iter(made.filter_map(|it| Some((it.port, it.kind()?))));
+        let idle = step.rehearsed.calls.iter().find(|(_, port, kind)| !made.contains(&(*port, kind.clone())));
+        idle.map(|(service, port, kind)| Trouble::Idleness(service, *port, kind))
+            .or_else(|| visits.slowed().cloned().map(Trouble::Slowness))
     }
 
     fn report(
         &self,
-        trouble: &Trouble<'_>,
+        (trouble, failure): (&Trouble<'_>, Option<&Visit>),
         visits: &Visits,
         findings: &mut Findings,
         step: &Step<'_>,
@@ -208,7 +237,7 @@ impl Recovery {
         let (member, waited) = (step.member, step.now.since(self.calm).rough());
         let recent =
             Time::ZERO + step.now.since(Time::ZERO).saturating_sub(RECENT + step.stack.written.timeout);
-        let (culprit, summary): (Option<Address>, _) = match (trouble, visits.last_failure()) {
+        let (culprit, summary): (Option<Address>, _) = match (trouble, failure) {
             (Trouble::Requests, Some(failure)) => {
                 let ((all, failed), error) =
                     (visits.count(&failure.kind, recent), failure.error.as_deref().unwrap_or_default());
@@ -217,6 +246,22 @@ impl Recovery {
                     failure.title()
                 );
                 (deepest_failure(&state.wiretap.calls_since(recent), step.now), summary)
+            }
+            (Trouble::Idleness(service, port, kind), _) => {
+                let calls = state.wiretap.calls_since(Time::ZERO);
+                let name = calls
+                    .iter()
+                    .find(|it| it.kind().as_deref() == Some(kind))
+                    .map_or("one kind of call".to_owned(), |it| format!("`{}`", it.class()));
+                return findings.undecided(check::RECOVERS, format!("`{service}` has sent {name} to port {port} all the time before the fault, and no longer does; it still polls {waited} later, so test with a suite whether its work gets done"));
+            }
+            (Trouble::Slowness(visit), _) => {
+                let (title, took) = (visit.title(), visit.span.end.since(visit.span.start).rough());
+                let rule = format!("{title} stays slow");
+                let summary = format!(
+                    "{rule}: {waited} after the fault it takes {took}, more than ten times as long as before"
+                );
+                return findings.violated(check::RECOVERS, rule, summary, Vec::new());
             }
             (Trouble::Requests, None) => (None, format!("requests are still open {waited} after the fault")),
             (Trouble::Database(markers), _) => {
@@ -231,7 +276,6 @@ impl Recovery {
             ),
         };
         let service = culprit.map(|host| member.service_of(host));
-        let failure = visits.last_failure().filter(|_| matches!(trouble, Trouble::Requests));
         if let Some(doubt) = failure.and_then(Visit::doubt) {
             return findings.undecided(check::RECOVERS, format!("{summary}; {doubt}"));
         }
@@ -249,7 +293,18 @@ impl Recovery {
             (_, Some(service)) => format!("`{service}` does not work again"),
             (_, None) => "requests do not succeed again".to_owned(),
         };
-        findings.violated(check::RECOVERS, rule.clone(), format!("{rule}: {summary}"), evidence);
+        let symptom = match trouble {
+            Trouble::Requests => failure.map(Visit::symptom).unwrap_or_default(),
+            Trouble::Database(markers) => short(markers.error.as_deref().unwrap_or("no answer")).to_owned(),
+            Trouble::Silence(_, port) => format!("it no longer calls port {port}"),
+            Trouble::Idleness(..) | Trouble::Slowness(_) => String::new(),
+        };
+        findings.violated_by(
+            check::RECOVERS,
+            (rule.clone(), symptom),
+            format!("{rule}: {summary}"),
+            evidence,
+        );
     }
 
     /// Waits for the health checks and for the first pass of the suite, as long as they may take.
@@ -282,13 +337,16 @@ impl Recovery {
         if visits.len() == 0 && markers.is_empty() {
             return;
         }
-        let refused = visits.still_refused();
-        if let Some(visit) = refused.filter(|_| self.has_recovered) {
+        let refused = visits.still_refused().next();
+        for visit in visits.still_refused().filter(|_| self.has_recovered) {
             self.report_refusal(visit, visits, findings, step);
         }
         let mut measured = visits.measure((self.has_recovered && refused.is_none()).then_some(self.calm));
-        measured.losses =
-            traffic.losses().into_iter().chain(markers.iter().filter_map(Markers::loss)).collect();
+        measured.losses = traffic
+            .losses()
+            .into_iter()
+            .chain(markers::losses(markers, self.settings.is_storm, step))
+            .collect();
         let calls = state.wiretap.calls_since(Time::ZERO);
         let erring =
             calls.iter().filter(|call| call.status().is_some_and(|it| it >= 500)).map(|call| call.callee);
@@ -299,7 +357,9 @@ impl Recovery {
         let green = BTreeSet::from_iter(erring.filter(is_green).map(|host| step.member.service_of(host)));
         measured.green = green.into_iter().map(str::to_owned).collect();
         objectives::judge(&measured, &self.settings, &step.stack.written.objectives, findings);
-        losses::judge(&measured, &self.settings, &step.stack.written.objectives, findings);
+        let restarted =
+            |service: &str| state.were_unsteady.iter().any(|&host| step.member.service_of(host) == service);
+        losses::judge(&measured, (&self.settings, &restarted), &step.stack.written.objectives, findings);
         findings.measured = Some(measured);
     }
 
@@ -313,7 +373,7 @@ impl Recovery {
         match visit.doubt() {
 _ if is_outdated => findings.undecided(check::RECOVERS, format!("{title} gets {error}, and has never succeeded in this run; if the service has changed, write its requests under `requests`")),
 Some(doubt) => findings.undecided(check::RECOVERS, format!("{summary}; {doubt}")),
-None => findings.violated(check::RECOVERS, format!("{title} is refused for ever"), summary, Vec::new()),
+None => findings.violated_by(check::RECOVERS, (format!("{title} is refused for ever"), short(error).to_owned()), summary, Vec::new()),
 }
     }
 
@@ -337,9 +397,7 @@ None => findings.violated(check::RECOVERS, format!("{title} is refused for ever"
         let of_services = |call: &&&Call| {
             call.caller != step.member.address && !is_of_suite(call, step) && !call.name.is_empty()
         };
-        if self.judges_whole_stack() {
-            calm::judge_reach(step, findings);
-        }
+
         findings.judged(check::REQUESTS_END, calls.iter().filter(of_services).count());
         true
     }

@@ -8,8 +8,8 @@ use stormglass_files::programs::{Entry, Stack, UserRequest};
 
 use crate::system::host::calls::REQUEST_NUMBER;
 
-/// The request with this number.
-pub(crate) fn bytes(request: &UserRequest, entry: &Entry, stack: &Stack, number: u64) -> Vec<u8> {
+/// A text of the request with this number.
+fn filled(text: &str, number: u64) -> String {
     let [high, low] = [1, 2].map(|part| mix(number, part));
     let uuid = format!(
         "{:08x}-{:04x}-4{:03x}-8{:03x}-{:012x}",
@@ -19,7 +19,30 @@ pub(crate) fn bytes(request: &UserRequest, entry: &Entry, stack: &Stack, number:
         low >> 52,
         low & 0xffff_ffff_ffff
     );
-    let fill = |text: &str| text.replace("{n}", &number.to_string()).replace("{uuid}", &uuid);
+    text.replace("{n}", &number.to_string()).replace("{uuid}", &uuid)
+}
+
+/// The values in its body that no other request has.
+pub(crate) fn unique_values(request: &UserRequest, number: u64) -> Vec<String> {
+    let values = request.body.split(['"', '&', '=']).filter(|it| it.contains("{n}") || it.contains("{uuid}"));
+    values.map(|it| filled(it, number)).collect()
+}
+
+/// Whether the body of an answer says more than that there is nothing.
+pub(crate) fn has_content(body: &[u8]) -> bool {
+    !matches!(body.trim_ascii(), b"" | b"null" | b"{}" | b"[]")
+}
+
+/// Whether it has a value, and not only a longer number that begins with it.
+pub(crate) fn repeats(body: &[u8], value: &str) -> bool {
+    let text = String::from_utf8_lossy(body);
+    text.match_indices(value)
+        .any(|(at, _)| !text[at + value.len()..].starts_with(|it: char| it.is_ascii_digit()))
+}
+
+/// The request with this number.
+pub(crate) fn bytes(request: &UserRequest, entry: &Entry, stack: &Stack, number: u64) -> Vec<u8> {
+    let fill = |text: &str| filled(text, number);
     let (body, host) =
         (fill(&request.body), entry.host.clone().unwrap_or_else(|| format!("localhost:{}", entry.port)));
     let (length, numbered) = (body.len().to_string(), number.to_string());

@@ -1,5 +1,6 @@
 //! Judges the passes of a test suite: those under the faults, and those after the recovery.
 
+use stormglass_core::finding::Sign;
 use stormglass_core::time::{Duration, Time};
 use stormglass_explore::resilience::TestResult;
 use stormglass_plan::secrets::stands_for;
@@ -8,6 +9,7 @@ use stormglass_subject::log_lines::stable_words;
 use super::causes::old_address;
 use super::findings::{Findings, check};
 use super::visits::Step;
+use super::visits::short;
 use crate::system::host::calls::Call;
 use crate::system::host::cluster_state::ClusterState;
 use crate::system::host::context::Cx;
@@ -117,14 +119,14 @@ pub(super) fn judge_first_passes(
                 let help = format!("the suite stood still for {waited} after the fault, so this is no matter of timing");
                 findings.violated(check::RESULTS, rule, summary, [pass.complaints(), vec![help]].concat());
             }
-            TestResult::Suspect if is_opaque(pass, state, step) => findings.undecided(check::RESULTS, format!("{} fails under a fault, and whether it got an error cannot be seen, because only plain HTTP, SQL and Redis are read; `checks: [-{}]` accepts that", culprit(pass, step).0, check::RESULTS)),
+            TestResult::Suspect if is_opaque(pass, state, step) => findings.undecided(check::RESULTS, format!("{} fails under a fault, and whether it got an error cannot be seen, because only plain HTTP, SQL and Redis are read", culprit(pass, step).0)),
             TestResult::Suspect if settings.is_doubtful && was_held => {
                 findings.undecided(check::RESULTS, format!("{} fails although its requests succeed, but also without the fault if it is held for a while; does it depend on something that expires?", culprit(pass, step).0));
             }
-            TestResult::Suspect if settings.is_storm => findings.warn(format!(
-                "during a storm, {} fails although its requests succeed; its results may only have been late, so that was not judged",
-                culprit(pass, step).0
-            )),
+            TestResult::Suspect if settings.is_storm => findings.note(Sign::LateResult.note("suite", format!(
+                "during a storm, {} fails although its requests succeed; its results may only have been late, which the experiments tell apart",
+culprit(pass, step).0
+))),
             TestResult::Suspect => findings.has_suspect = true,
             _ => {}
         }
@@ -235,7 +237,10 @@ impl Attempts {
             None => "the suite gets wrong results after the recovery".to_owned(),
         };
         note_tests(pass, TestResult::Failed, step, findings);
-        findings.violated(check::SUITE_RECOVERS, rule, summary, evidence);
+        let symptom = error.map_or(test, |call| {
+            format!("`{}` gets {}", call.class(), short(&call.error().unwrap_or_default()))
+        });
+        findings.violated_by(check::SUITE_RECOVERS, (rule, symptom), summary, evidence);
     }
 }
 

@@ -9,6 +9,7 @@ use stormglass_files::programs::{Entry, UserRequest};
 
 use super::links::Fetch;
 use super::requests::{bytes, read_back, title};
+use super::requests::{has_content, repeats, unique_values};
 use super::visits::{Step, Visits};
 use crate::system::host::calls::error_of_answer;
 
@@ -32,6 +33,7 @@ pub(super) struct Traffic {
 struct Open {
     fetch: Fetch,
     began: Time,
+    number: u64,
     purpose: Purpose,
 }
 
@@ -49,6 +51,8 @@ enum Purpose {
 struct Created {
     request: usize,
     read: UserRequest,
+    /// A value of its request that a read must repeat.
+    echo: Option<String>,
     /// After the recovery: whether it exists, if the answer says so.
     exists: Option<Option<bool>>,
     /// Whether a later thing has got its name.
@@ -59,6 +63,11 @@ impl Created {
     fn may_appear(&self) -> bool {
         !self.is_replaced && self.exists != Some(Some(true))
     }
+}
+
+/// Whether a status sends the client elsewhere.
+pub(crate) const fn is_redirect(status: u16) -> bool {
+    matches!(status, 301..=303 | 307 | 308)
 }
 
 impl Traffic {
@@ -90,19 +99,31 @@ impl Traffic {
                 index += 1;
                 continue;
             };
-            let Open { began, purpose, .. } = self.open.remove(index);
+            let Open { began, number, purpose, .. } = self.open.remove(index);
             let status = result.as_ref().ok().map(|answer| answer.status);
             let line = match purpose {
                 Purpose::Request(request) => &self.requests[request].1.request,
                 Purpose::Then(request) => self.requests[request].1.then.as_ref().expect("it has been sent"),
                 Purpose::Check(created) => {
-                    let exists = status.filter(|it| matches!(it, 200..300 | 404 | 410)).map(|it| it < 300);
-                    self.created[created].exists = Some(exists);
+                    let created = &mut self.created[created];
+                    let is_whole = |body: &[u8]| {
+                        (has_content(body) || !step.rehearsed.requests[created.request].has_content)
+                            && created.echo.as_ref().is_none_or(|it| repeats(body, it))
+                    };
+                    created.exists = Some(
+                        result
+                            .ok()
+                            .filter(|it| matches!(it.status, 200..300 | 404 | 410))
+                            .map(|it| it.status < 300 && is_whole(&it.body)),
+                    );
                     continue;
                 }
             };
             let (Purpose::Request(request) | Purpose::Then(request)) = purpose else { continue };
             let error = match &result {
+                Ok(answer) if is_redirect(answer.status) && step.rehearsed.requests[request].is_direct => {
+                    Some(answer.status.to_string())
+                }
                 Ok(answer) => error_of_answer(answer.status, &answer.body),
                 Err(error) => Some(error.clone()),
             };
@@ -121,13 +142,16 @@ impl Traffic {
                 && let Some(read) = read_back(&self.requests[request].1, &answer.body)
             {
                 self.send(request, &read, Purpose::Then(request), step);
-                self.note_created(request, read);
+                let echo = step.rehearsed.requests[request].echo.and_then(|index| {
+                    unique_values(&self.requests[request].1, number).into_iter().nth(index)
+                });
+                self.note_created(request, read, echo);
             }
         }
     }
 
     /// If it has the name of an earlier thing, a counter has begun again, and that thing is lost. Some requests always use one name.
-    fn note_created(&mut self, request: usize, read: UserRequest) {
+    fn note_created(&mut self, request: usize, read: UserRequest, echo: Option<String>) {
         let has_names =
             self.created.iter().any(|it| it.request == request && it.read.request != read.request);
         let same = self
@@ -135,7 +159,7 @@ impl Traffic {
             .iter_mut()
             .filter(|it| has_names && it.request == request && it.read.request == read.request);
         same.for_each(|it| (it.exists, it.is_replaced) = (Some(Some(false)), true));
-        self.created.push(Created { request, read, exists: None, is_replaced: false });
+        self.created.push(Created { request, read, echo, exists: None, is_replaced: false });
     }
 
     /// Reads the next thing that was created. Returns whether all have been read.
@@ -168,6 +192,7 @@ impl Traffic {
             let is_known = lost > 0 || !own.contains(&None);
             (!own.is_empty()).then(|| Loss {
                 is_request: true,
+                allowed: Some(0),
                 place: title(&request.request),
                 written: own.len(),
                 lost: is_known.then_some(lost),
@@ -186,6 +211,6 @@ impl Traffic {
             bytes(request, entry, written, self.sent),
             step.now + written.timeout,
         );
-        self.open.push(Open { fetch, began: step.now, purpose });
+        self.open.push(Open { fetch, began: step.now, number: self.sent, purpose });
     }
 }

@@ -1,6 +1,7 @@
 //! The finished requests of the users, and the figures that follow from them.
 
 use std::collections::BTreeMap;
+use std::collections::BTreeSet;
 use std::net::Ipv4Addr;
 use std::ops::Range;
 
@@ -40,6 +41,11 @@ impl Visit {
         if self.kind.contains('`') { self.kind.clone() } else { format!("`{}`", self.kind) }
     }
 
+    /// Its kind and its error, without what differs between runs.
+    pub(super) fn symptom(&self) -> String {
+        format!("{} gets {}", self.title(), short(self.error.as_deref().unwrap_or_default()))
+    }
+
     /// Whether a server that works has answered it with an error.
     fn is_refused(&self) -> bool {
         self.error.is_some() && self.status.is_some_and(|it| it < 500 && it != 408 && it != 429)
@@ -55,6 +61,11 @@ impl Visit {
             _ => None,
         }
     }
+}
+
+/// An error without what it quotes.
+pub(super) fn short(error: &str) -> &str {
+    error.split(": ").next().unwrap_or(error)
 }
 
 impl Step<'_> {
@@ -95,11 +106,11 @@ impl Visits {
         self.0.iter().filter(|it| it.error.is_some()).find(counts)
     }
 
-    /// A request that was refused, and after which none of its kind has succeeded.
-    pub(super) fn still_refused(&self) -> Option<&Visit> {
+    /// The requests that were refused, and after which none of their kinds has succeeded.
+    pub(super) fn still_refused(&self) -> impl Iterator<Item = &Visit> {
         let is_last =
             |(index, own): &(usize, &Visit)| self.0[index + 1..].iter().all(|it| it.kind != own.kind);
-        self.0.iter().enumerate().filter(|(_, it)| it.is_refused()).find(is_last).map(|(_, it)| it)
+        self.0.iter().enumerate().filter(|(_, it)| it.is_refused()).filter(is_last).map(|(_, it)| it)
     }
 
     pub(crate) const fn len(&self) -> usize {
@@ -109,6 +120,29 @@ impl Visits {
     /// The failed request that began last. Refusals do not count.
     pub(super) fn last_failure(&self) -> Option<&Visit> {
         self.0.iter().filter(|it| it.error.is_some() && !it.is_refused()).max_by_key(|it| it.span.start)
+    }
+
+    /// For each kind that has failed since then, the failed request that began last.
+    pub(super) fn last_failures(&self, since: Time) -> Vec<&Visit> {
+        let mut failed = Vec::from_iter(
+            self.0.iter().filter(|it| it.error.is_some() && !it.is_refused() && it.span.start >= since),
+        );
+        failed.sort_by_key(|it| (&it.kind, std::cmp::Reverse(it.span.start)));
+        failed.dedup_by_key(|it| &it.kind);
+        failed
+    }
+
+    /// The last request of a kind whose last few have taken a second, and ten times as long as any of its first few.
+    pub(super) fn slowed(&self) -> Option<&Visit> {
+        const FEW: usize = 3;
+        let took = |it: &&Visit| it.span.end.since(it.span.start);
+        BTreeSet::from_iter(self.0.iter().map(|it| &it.kind)).into_iter().find_map(|kind| {
+            let own = Vec::from_iter(self.0.iter().filter(|it| it.kind == *kind && it.error.is_none()));
+            let (first, rest) = own.split_first_chunk::<FEW>()?;
+            let (last, limit) =
+                (rest.last_chunk::<FEW>()?, Duration::from_secs(1).max(first.iter().map(took).max()? * 10));
+            last.iter().all(|it| took(it) > limit).then_some(last[FEW - 1])
+        })
     }
 
     /// How many requests of a kind have begun since then, and how many of them have failed.

@@ -1,8 +1,10 @@
 //! Recognises databases by the names of their programs, and finds a login with which markers can be written.
 
 use crate::probes::{KINDS, Kind, Login, Reply, Task};
+use stormglass_core::finding::Sign;
 use stormglass_core::id::NodeId;
-use stormglass_files::programs::rehearsed::{Probe, Rehearsed, Untested};
+use stormglass_core::time::Duration;
+use stormglass_files::programs::rehearsed::{Probe, Rehearsed};
 use stormglass_linux::listeners;
 use stormglass_plan::problem::Problem;
 
@@ -42,6 +44,7 @@ pub(super) fn rehearse(stage: &mut Stage<'_>, rehearsed: &mut Rehearsed) -> Resu
                 .map_or_else(|| ports_of(stage, node, kind), |port| vec![port]);
             match find_login(stage, kind, index, (node, &ports)) {
                 Ok((port, login, writes)) => {
+                    let may_lose = may_lose(stage, kind, (node, port), &login);
                     let (title, origin) = (kind.title, login.origin);
                     let role = if writes { "" } else { ", which takes no writes" };
                     let guess =
@@ -55,6 +58,7 @@ pub(super) fn rehearse(stage: &mut Stage<'_>, rehearsed: &mut Rehearsed) -> Resu
                         port,
                         login: origin,
                         writes,
+                        may_lose,
                         is_public: false,
                     });
                 }
@@ -62,17 +66,37 @@ pub(super) fn rehearse(stage: &mut Stage<'_>, rehearsed: &mut Rehearsed) -> Resu
                     return Err(Problem::new(path, format!("`{service}` takes no markers: {why}")));
                 }
                 Err(why) => {
-                    rehearsed.untested.push(Untested::Database(service.to_owned()));
-                    rehearsed.gaps.push(format!(
-                        "the lost writes of `{service}` ({}) are not measured: {why}; correct that under `databases.{service}`",
+                    let text = format!(
+                        "`{service}` ({}) takes no markers, so its lost writes are unknown; write its login, or `kind: none`, under `databases.{service}`. The error",
                         kind.title
-                    ));
+                    );
+                    rehearsed.untested.push(Sign::NoMarkers.note(service, text).quoting(why));
                     break;
                 }
             }
         }
     }
     Ok(servers)
+}
+
+/// For how long before a crash the settings of a server allow it to lose writes.
+fn may_lose(
+    stage: &mut Stage<'_>,
+    kind: &Kind,
+    (node, port): (NodeId, u16),
+    login: &Login,
+) -> Option<Duration> {
+    let millis = kind.may_lose.or_else(|| {
+        match stage.send(Errand::Probe(
+            Stage::address(node, port),
+            (kind.open)(login, u64::MAX),
+            vec![Task::AskLoss],
+        )) {
+            Errand::Probed(_, Reply::Markers(found)) => found.first().copied(),
+            _ => None,
+        }
+    });
+    millis.map(Duration::from_millis)
 }
 
 fn kind_of(stage: &mut Stage<'_>, node: NodeId) -> Option<&'static Kind> {

@@ -1,5 +1,7 @@
 //! Finds the requests of HTTP that users send: the written ones, or else the pages that a visitor would find.
 
+use std::collections::BTreeSet;
+use stormglass_core::finding::Sign;
 use stormglass_core::time::{Duration, Time};
 use stormglass_files::programs::rehearsed::{Rehearsed, Visit};
 use stormglass_files::programs::{Entry, UserRequest};
@@ -7,9 +9,11 @@ use stormglass_plan::problem::Problem;
 use stormglass_plan::secrets::has_secret;
 
 use super::stage::Stage;
+use crate::system::clients::users::is_redirect;
 use crate::system::clients::users::{
     Errand, HttpAnswer, NOT_HTTP, TIMEOUT, read_back, request_bytes, request_title,
 };
+use crate::system::clients::users::{has_content, repeats, unique_values};
 use crate::system::host::calls::error_of_answer;
 use crate::system::output::text::excerpt;
 
@@ -34,6 +38,10 @@ struct Rehearsal<'a, 'r> {
     is_guessing: bool,
     /// What the first of those has got.
     broken: Option<String>,
+    /// The written requests that never reach their handlers.
+    moved: BTreeSet<String>,
+    /// What the written requests have created: the index and the number of each, and the request that reads it.
+    created: Vec<(Option<usize>, u64, UserRequest)>,
 }
 
 /// Why a request is not sent.
@@ -45,7 +53,14 @@ struct Failure {
 
 pub(super) fn await_entries(stage: &mut Stage<'_>) -> Time {
     let (entries, mut answered, deadline) = (stage.entries(), Time::ZERO, stage.now + PATIENCE);
-    let mut rehearsal = Rehearsal { stage, number: 0, is_guessing: false, broken: None };
+    let mut rehearsal = Rehearsal {
+        stage,
+        number: 0,
+        is_guessing: false,
+        broken: None,
+        moved: BTreeSet::new(),
+        created: Vec::new(),
+    };
     for entry in &entries {
         let (node, mut has_waited) = (rehearsal.stage.nodes_of(&entry.to)[0], false);
         loop {
@@ -86,7 +101,14 @@ pub(super) fn rehearse(
     let (mut entries, written) = (stage.entries(), stage.stack().written.clone());
     entries.retain(|entry| !databases.contains(&entry.to));
     let is_guessing = written.requests.is_none() || written.made_from.is_some();
-    let mut rehearsal = Rehearsal { stage, number: FIRST_NUMBER, is_guessing, broken: None };
+    let mut rehearsal = Rehearsal {
+        stage,
+        number: FIRST_NUMBER,
+        is_guessing,
+        broken: None,
+        moved: BTreeSet::new(),
+        created: Vec::new(),
+    };
     let (mut visits, mut failures) = (Vec::new(), Vec::new());
     for (index, request) in written.written_requests().iter().enumerate() {
         match rehearsal.place(request, &entries) {
@@ -95,6 +117,9 @@ pub(super) fn rehearse(
                 written: Some(index),
                 page: String::new(),
                 reads_back: request.then.is_some(),
+                has_content: false,
+                echo: None,
+                is_direct: true,
                 usual: Vec::new(),
             }),
             Err(failure) => failures.push((Some(index), request_title(&request.request), failure)),
@@ -118,12 +143,20 @@ pub(super) fn rehearse(
         rehearsal.stage.wait(PAUSE);
     }
     rounds.push(rehearsal.stage.now);
+    visits.iter_mut().filter(|it| it.reads_back).for_each(|it| rehearsal.learn_content(it));
+
     if let Some((Some(index), title, failure)) = failures.first().filter(|_| written.made_from.is_none()) {
         let message = format!("without any fault, `{title}` fails: {}", failure.text);
         return Err(Problem::new(format!("params.stack.requests[{index}]"), message));
     }
     describe(&visits, &failures, rehearsal.stage, rehearsed);
     rehearsed.guesses.extend(rehearsal.broken);
+    for title in rehearsal.moved {
+        let text = format!(
+            "`{title}` is only redirected, and users follow no redirects; write the path to which it leads"
+        );
+        rehearsed.untested.push(Sign::UnsentRequest.note(title, text));
+    }
     rehearsed.requests = visits;
     Ok(rounds)
 }
@@ -158,12 +191,21 @@ fn describe(visits: &[Visit], failures: &Failures, stage: &Stage<'_>, rehearsed:
         rehearsed.guesses.extend((!rehearsed.guesses.contains(&guess)).then_some(guess));
     }
     let (failed, refused): (Vec<_>, Vec<_>) = failures.iter().partition(|(.., it)| it.is_of_server);
-    if let Some((_, title, failure)) = failed.first() {
-        let others = Vec::from_iter(failed[1..].iter().map(|(_, title, _)| format!("`{title}`")));
-        let others = if others.is_empty() { String::new() } else { format!(", like {}", listed(others)) };
-        rehearsed
-            .gaps
-            .push(format!("`{title}` fails without any fault{others}, and is not sent: {}", failure.text));
+    for (_, title, failure) in failed {
+        let text = format!(
+            "`{title}` fails without any fault, and is not sent; if users never send it, list theirs under `requests`. The error"
+        );
+        rehearsed.untested.push(Sign::UnsentRequest.note(title, text).quoting(&failure.text));
+    }
+    let writes = |title: &str| ["POST ", "PUT ", "PATCH "].iter().any(|it| title.starts_with(it));
+    if let Some((_, title, failure)) = refused.iter().find(|(_, title, _)| writes(title))
+        && !visits.iter().any(|it| writes(&stack.request(it).request))
+        && rehearsed.suite.is_none()
+    {
+        let text = format!(
+            "each operation that writes is refused, so no write is tested; write one that works under `requests`. `{title}` gets"
+        );
+        rehearsed.untested.push(Sign::UnsentRequest.note("writes", text).quoting(&failure.text));
     }
     if let Some((_, _, failure)) = refused.first() {
         let all = listed(refused.iter().map(|(_, title, _)| format!("`{title}`")).collect());
@@ -289,6 +331,17 @@ impl Rehearsal<'_, '_> {
             .is_some_and(|it| it.misses_published_ports().is_some() && !it.is_reached_at(entry.port))
     }
 
+    /// Reads the oldest thing that a request has created once more, because a worker may rightly change a new one.
+    fn learn_content(&mut self, visit: &mut Visit) {
+        let own = Vec::from_iter(self.created.iter().filter(|it| it.0 == visit.written).cloned());
+        // A request that always uses one name replaces its earlier values.
+        let [(_, number, read), (.., next), ..] = &own[..] else { return };
+        let Ok(answer) = self.judged(&visit.entry, read, 300) else { return };
+        let values = unique_values(&self.stage.stack().request(visit), *number);
+        visit.has_content = has_content(&answer.body);
+        visit.echo = values.iter().position(|it| read.request != next.request && repeats(&answer.body, it));
+    }
+
     /// If only its `then` fails, the request is sent without that.
     fn visit(
         &mut self,
@@ -311,6 +364,7 @@ impl Rehearsal<'_, '_> {
                 Failure { text, is_of_server: false }
             };
             let read = read_back(request, &answers[0].body).ok_or_else(lacks);
+            self.created.extend(read.iter().map(|read| (visit.written, self.number, read.clone())));
             match read.and_then(|read| self.judged(&visit.entry, &read, 300)) {
                 Ok(answer) => answers.push(answer),
                 Err(mut failure) => {
@@ -331,6 +385,11 @@ impl Rehearsal<'_, '_> {
             let (title, text) =
                 (request_title(&request.request), quoted(answer) + &self.stage.explain(since));
             self.broken = Some(format!("without any fault, `{title}` gets {text}"));
+        }
+        visit.is_direct &= answers.iter().all(|it| !is_redirect(it.status));
+        // Such a status asks the client to send the same request elsewhere.
+        if visit.written.is_some() && matches!(answers[0].status, 301 | 307 | 308) {
+            self.moved.insert(request_title(&request.request));
         }
         for error in answers.iter().filter_map(|it| error_of_answer(it.status, &it.body)) {
             visit.usual.extend((!visit.usual.contains(&error)).then_some(error));

@@ -2,6 +2,7 @@
 
 use std::collections::BTreeSet;
 
+use stormglass_core::finding::Sign;
 use stormglass_core::time::Duration;
 use stormglass_files::programs::rehearsed::{Rehearsed, Suite};
 use stormglass_plan::problem::Problem;
@@ -51,6 +52,13 @@ pub(super) fn rehearse(stage: &mut Stage<'_>, rehearsed: &mut Rehearsed) -> Resu
     let passed = second.iter().flat_map(|it| &it.tests).filter(|(_, failure)| !repeats && failure.is_none());
     if !repeats {
         rehearsed.guesses.push(format!("the suite `{name}` cannot run twice, so its pass after a recovery starts from a copy in which it has not run"));
+    }
+    if let [name, more @ ..] = &first.skipped[..] {
+        let tests = if more.is_empty() { name.clone() } else { format!("{name} and {} more", more.len()) };
+        let text = format!(
+            "the suite skips `{tests}` without any fault, so no run tests that; give it what it needs"
+        );
+        rehearsed.untested.push(Sign::SkippedTest.note(tests, text));
     }
     if first.tests.is_empty() {
         rehearsed.guesses.push(format!("the suite `{name}` writes no JUnit file, so it counts as one test"));

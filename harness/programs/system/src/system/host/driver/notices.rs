@@ -1,9 +1,10 @@
-//! Turns what has happened on a machine into packets, events and warnings.
+//! Turns what has happened on a machine into packets, events and notes.
 
 use std::path::PathBuf;
 use std::sync::PoisonError;
 
 use stormglass_core::commons::Noticed;
+use stormglass_core::finding::Sign;
 use stormglass_linux::Notice;
 
 use super::{HostDriver, ProcessEvent, Sent, Writer, send};
@@ -12,6 +13,7 @@ use crate::system::host::context::Cx;
 use crate::system::host::errors::with_cure;
 use crate::system::host::event::Event;
 use crate::system::host::member::Member;
+use crate::system::host::stack_state::Lack;
 use crate::system::host::{assertions, files_read, told, triggers};
 use crate::system::output::text::printable;
 use crate::system::settings::launch::Launch;
@@ -34,7 +36,8 @@ impl HostDriver {
                 }
                 self.has_answered |= (packet.has_data() || packet.is_acknowledgement())
                     && member.layout.host_at(to).is_some_and(|host| host.node().is_none());
-                send(to, packet, member, cx);
+                self.has_asked |= packet.has_data() || packet.opener().is_some();
+send(to, packet, member, cx);
             }
             _ if self.has_failed || self.shell.as_mut().is_some_and(|shell| shell.takes(&notice)) => {}
             Notice::Stack(stack) => self.log.stack = Some(stack),
@@ -77,46 +80,56 @@ impl HostDriver {
             Notice::DiskFailed => out.push(ProcessEvent::DiskFailed),
             Notice::SawFullDisk => out.push(ProcessEvent::SawFullDisk),
             Notice::OutOfMemory(name) => out.push(ProcessEvent::OutOfMemory(name)),
-            Notice::Overbooked(folder) => cx.emit(Event::Warning(format!(
+            Notice::Overbooked(folder) => cx.emit(Event::Note(Sign::Overbooked.note(format!("{folder} of {}", member.service_of(member.address)), format!(
                 "the files in {folder} of `{}` are larger than its size; under Docker, a program that fills them gets ENOSPC or SIGBUS, so raise {}",
                 member.hostname(member.address),
                 if folder == "/dev/shm" { "`shm_size`" } else { "that size" }
-            ))),
-            Notice::WrittenToReal(folder) => cx.emit(Event::Warning(format!(
+            )))),
+            Notice::WrittenToReal(folder) => cx.emit(Event::Note(Sign::Volume.note(&folder, format!(
                 "the user {} writes to {folder}, which is one of your machine; under Docker, that fails unless the real folder allows it to this user",
                 launch.user.id
-            ))),
-            Notice::Unwritable(volume) => cx.emit(Event::Warning(format!(
+            )))),
+            Notice::Unwritable(volume) => cx.emit(Event::Note(Sign::Unwritable.note(format!("{volume} of {}", member.service_of(member.address)), format!(
                 "`{}` may not create a file in {volume}, so it may save nothing; check whether that is read-only, and who owns it",
                 member.hostname(member.address)
-            ))),
+            )))),
             Notice::ListeningAtPath => out.push(ProcessEvent::ListeningAtPath),
             Notice::NoDescriptor => out.push(ProcessEvent::NoDescriptor),
-            Notice::UnknownMemory(program) => cx.emit(Event::Warning(format!(
+            Notice::UnknownMemory(program) => cx.emit(Event::Note(Sign::UnknownMemory.note(member.service_of(member.address), format!(
                 "the limit of memory is not judged: {} may exceed it, but keeps pages that it has freed with `MADV_FREE`",
                 printable(program.as_bytes())
-            ))),
+            )))),
             Notice::Synced(is_durable) => out.push(ProcessEvent::Synced(is_durable)),
-            Notice::Refused(call) => cx.emit(Event::Refused(call)),
-            Notice::UnknownName(name) => cx.emit(Event::UnknownName(name)),
+            Notice::Refused(call) => {
+note_obstacle(Lack::Call(call.clone()), member, cx);
+cx.emit(Event::Refused(call));
+}
+Notice::UnknownName(name) => {
+note_obstacle(Lack::Host(name.clone()), member, cx);
+cx.emit(Event::UnknownName(name));
+}
+Notice::StillUnknown(name) => note_obstacle(Lack::Host(name), member, cx),
             Notice::Unreached(address) if is_of_container(&address, cx) => {}
-            Notice::Unreached(address) => cx.emit(Event::Unreached(address)),
+            Notice::Unreached(address) => {
+note_obstacle(Lack::Host(address.clone()), member, cx);
+cx.emit(Event::Unreached(address));
+}
             Notice::SyncedMemory(folder) => cx.emit(Event::SyncedMemory(folder)),
-            Notice::SyncedShared(folder) => cx.emit(Event::Warning(format!(
+            Notice::SyncedShared(folder) => cx.emit(Event::Note(Sign::Volume.note(&folder, format!(
                 "a program has synced a file in {folder}, which several nodes share; no fault reaches it, so its durability is not tested"
-            ))),
-            Notice::SyncedAnonymous(volume) => cx.emit(Event::Warning(format!(
+            )))),
+            Notice::SyncedAnonymous(volume) => cx.emit(Event::Note(Sign::Volume.note(&volume, format!(
                 "`{}` saves data in {volume} of its image; `docker compose down` would lose that data, which is not tested, so mount a named volume at exactly that path",
                 member.hostname(member.address)
-            ))),
+            )))),
             Notice::Found(host) => out.push(ProcessEvent::Found(host)),
-            Notice::SparedLog(log) => cx.emit(Event::Warning(format!(
+            Notice::SparedLog(log) => cx.emit(Event::Note(Sign::WeakFault.note(&log, format!(
                 "`full-disk` has spared {log}, because the checks read it; to let its writes fail, exclude it in `logs`"
-            ))),
-            Notice::Unpreempted(program) => cx.emit(Event::Warning(format!(
+            )))),
+            Notice::Unpreempted(program) => cx.emit(Event::Note(Sign::WeakFault.note("preempt", format!(
                 "`preempt` misses most code of {}, which has neither unwind tables nor symbols, or checks its own bytes",
                 printable(program.as_bytes())
-            ))),
+            )))),
             Notice::Asserted(process, bytes) => {
                 for event in self.asserted.read(process, &bytes, member, cx) {
                     self.add_output(Writer::File(0), format!("{event}\n").as_bytes(), (member, launch), cx, out);
@@ -146,6 +159,18 @@ impl HostDriver {
         files_read::note(&real);
         if let Some(opened) = &member.opened {
             opened.lock().unwrap_or_else(PoisonError::into_inner).insert(path, real);
+        }
+    }
+}
+
+/// Tells the rehearsal of a stack what a service has lacked while it served users or tests.
+fn note_obstacle(lack: Lack, member: &Member, cx: &mut Cx<'_>) {
+    if member.settings.stack.as_ref().is_some_and(|it| it.rehearsed.is_none())
+        && !member.is_suite(member.address)
+    {
+        let state = ClusterState::stack(cx);
+        if state.serves_users(member.address, &|host| host.client().is_some() || member.is_suite(host)) {
+            state.lacks.insert((member.address, lack));
         }
     }
 }

@@ -17,6 +17,9 @@ use crate::system::software::cache::{self, IMAGES, Work, is_read_only};
 
 const UNCONFIRMED: &str = " (the archive does not confirm this digest)";
 
+/// This variable lists the images with `build` that were built elsewhere.
+const PREBUILT: &str = "STORMGLASS_PREBUILT";
+
 /// When the registry of an image is asked.
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum Pull {
@@ -199,11 +202,12 @@ fn by_reference(
         (Some(_), None) if cached.is_none() => {
             return Err(io::Error::other("it has `build`, which needs Docker, Podman or Buildah"));
         }
-        (Some(_), None) => writeln!(
-            out,
-            "warning: nothing here can build {written}, so the runs test the image that was unpacked earlier"
-        )
-        .map(|()| None)?,
+        (Some(_), None) if is_prebuilt(written) => None,
+        (Some(_), None) => {
+            return Err(io::Error::other(format!(
+                "it has `build`, and nothing here can build it, so the image in the cache may be older than your code; install Docker, Podman or Buildah, or test that image with `{PREBUILT}={written}`"
+            )));
+        }
         (None, _) if pull == Pull::Always => None,
         (None, _) => Engine::with(written),
     };
@@ -226,6 +230,10 @@ fn by_reference(
             from_engine(&name, (engine, &engine.id_of(reference)?), cache, work)
         }
     }
+}
+
+fn is_prebuilt(written: &str) -> bool {
+    std::env::var(PREBUILT).is_ok_and(|names| names.split(',').any(|it| it.trim() == written))
 }
 
 fn from_engine(name: &Name, (engine, id): (Engine, &str), cache: &Path, work: &Work) -> io::Result<Fetched> {

@@ -1,13 +1,12 @@
 //! What a report tells of programs although no check fails: what they have lacked, and what keeps checks from seeing anything.
 
 use stormglass_core::counts::Counts;
-use stormglass_core::coverage::Coverage;
 use stormglass_core::figure::Figure;
+use stormglass_core::finding::{Note, Sign};
 use stormglass_core::id::Address;
 use stormglass_core::monitor::View;
 use stormglass_core::sorted::{SortedMap, SortedSet};
 use stormglass_core::time::Time;
-use stormglass_explore::report::WARNED;
 
 use super::set_up;
 use super::system::CheckedSystem;
@@ -16,14 +15,14 @@ use crate::system::settings::system::SystemSettings;
 use crate::system::workloads::kind::WorkloadKind;
 
 #[derive(Clone, Default)]
-pub(crate) struct Warnings {
+pub(crate) struct Notes {
     /// How many boots of hosts have made each call, have looked up each name, and have not reached each address.
     refused: SortedMap<String, u32>,
     unknown_names: SortedMap<String, u32>,
     unreached: SortedMap<String, u32>,
     synced_memory: SortedSet<String>,
     unread_logs: SortedSet<String>,
-    texts: SortedSet<String>,
+    seen: SortedSet<Note>,
     /// Without clients, roles and health checks: whether no assertion has been evaluated either.
     lacks_judges: Option<bool>,
     /// For a test in Rust that only its clients judge: whether a host has answered one of them.
@@ -38,36 +37,31 @@ pub(crate) struct Warnings {
     patterned: SortedMap<&'static str, bool>,
 }
 
-impl Warnings {
-    pub(crate) fn new(settings: &SystemSettings) -> Warnings {
+impl Notes {
+    pub(crate) fn new(settings: &SystemSettings) -> Notes {
         let groups = settings.groups.iter().filter(|group| group.has_patterns());
         let logs =
             groups.clone().flat_map(|group| &group.launch().logs).filter(|(text, _)| !text.starts_with('!'));
-        Warnings {
+        Notes {
             named_logs: logs.map(|(text, _)| (text.clone(), false)).collect(),
             patterned: groups.map(|group| (group.name, false)).collect(),
             lacks_judges: (settings.promises.workload == WorkloadKind::Nothing
                 && settings.roles.is_empty()
                 && settings.script.is_none()
                 && settings.test.as_ref().is_none_or(|test| test.monitors.is_empty())
-                && settings.groups.iter().all(|group| group.launch().health.is_none()))
+                && settings.groups.iter().all(|group| group.launch().health.is_none() && group.never.is_empty()))
             .then_some(true),
             is_answered: (settings.client.is_some()
                 && settings.test.as_ref().is_some_and(|test| test.monitors.is_empty()))
             .then_some(false),
-            texts: settings
-                .set_up
-                .skips_commands
-                .then(|| "nodes have test commands, which do not run beside another workload".to_owned())
-                .into_iter()
-                .collect(),
-            ..Warnings::default()
+            seen: settings.set_up.skips_commands.then(|| Sign::IdleCommands.note("workload", "nodes have test commands, which do not run beside another workload; remove one of the two")).into_iter().collect(),
+            ..Notes::default()
         }
     }
 
     pub(crate) fn observe(&mut self, at: Time, host: Address, event: &Event) {
         match event {
-            Event::Warning(text) => _ = self.texts.insert(text.clone()),
+            Event::Note(note) => _ = self.seen.insert(note.clone()),
             Event::Held(_) | Event::Refuted { .. } => self.lacks_judges = self.lacks_judges.and(Some(false)),
             Event::SetUp => self.set_up = Some(at),
             Event::Output(_) => _ = self.logging.insert(host),
@@ -131,35 +125,47 @@ impl Warnings {
             let text = format!(
                 "a program has synced a file in {folder}, which is in memory and is lost with the power; keep its data elsewhere"
             );
-            Coverage::new(WARNED, 0, 1).add_to(&text, counts);
+            Sign::SyncedMemory.note(folder, text).add_to(counts);
         }
         for log in &self.unread_logs {
             let text = format!(
                 "a program has mapped {log} or has renamed a file into it, and patterns and assertions do not see those lines"
             );
-            Coverage::new(WARNED, 0, 1).add_to(&text, counts);
+            Sign::UnreadLog.note(log, text).add_to(counts);
         }
-        self.texts.iter().for_each(|text| Coverage::new(WARNED, 0, 1).add_to(text, counts));
+        self.seen.iter().for_each(|note| note.clone().add_to(counts));
+        for name in self.unknown_names.keys() {
+            Sign::UnknownName
+                .note("names", "a program has looked up a name that no host has")
+                .quoting(name)
+                .add_to(counts);
+        }
+        for call in self.refused.keys() {
+            Sign::RefusedCall
+                .note("calls", "a program has made an unsupported call")
+                .quoting(call)
+                .add_to(counts);
+        }
         if !self.is_finished {
             return;
         }
         if let Some(lacks_judges) = self.lacks_judges {
-            let text = "only exits and ports were judged, and no data; add a client, health checks, assertions or test commands";
-            Coverage::new(WARNED, (!lacks_judges).into(), lacks_judges.into()).add_to(text, counts);
+            let text = "only exits and ports were judged, and no data; publish a port with HTTP, or add a client, health checks, assertions or test commands";
+            Sign::NothingJudged.note("data", text).add_unless(!lacks_judges, counts);
         }
         if let Some(is_answered) = self.is_answered {
             let text = "no host has answered a client; check its name and port, let it listen at 0.0.0.0, and return errors from the client";
-            Coverage::new(WARNED, is_answered.into(), (!is_answered).into()).add_to(text, counts);
+            Sign::NoAnswer.note("clients", text).add_unless(is_answered, counts);
         }
         for (log, &is_opened) in &self.named_logs {
             let text = format!("no program has opened a file that matches `{log}` in `logs`");
-            Coverage::new(WARNED, is_opened.into(), (!is_opened).into()).add_to(&text, counts);
+            Sign::UnreadLog.note(log, text).add_unless(is_opened, counts);
         }
         for (group, &has_logged) in &self.patterned {
             let text = format!(
                 "`{group}` has logged no line, so its patterns have matched nothing; if it writes to a file, name that in `logs`"
             );
-            Coverage::new(WARNED, has_logged.into(), (!has_logged).into()).add_to(&text, counts);
+            Sign::UnreadLog.note(*group, text).add_unless(has_logged, counts);
         }
     }
 }

@@ -1,4 +1,4 @@
-//! A test that passes without having checked its system says so, even if cargo captures its output.
+//! A test that has not checked its system does not pass.
 
 use std::process::Command;
 
@@ -75,6 +75,7 @@ fn example_with_one_message_that_is_never_read() {
         if is_careful() {
             add_one(cx).await;
         }
+        std::future::pending::<()>().await;
     });
     sim.client(async move |cx, round| {
         if is_careful() {
@@ -171,29 +172,27 @@ fn example_with_a_script_that_leaves_a_task() {
 }
 
 #[test]
-fn only_careless_tests_warn() {
-    let printed = |variable: &str| {
-        let mut tests = Command::new(std::env::current_exe().unwrap());
-        let output = tests.arg("warnings::example_").env(variable, "1").output().unwrap();
-        assert!(output.status.success(), "{output:?}");
-        String::from_utf8(output.stderr).unwrap()
-    };
-    let warnings = [
-        "n1 answers a call of c0",
-        "n1 answers a call of c1",
-        "n3 receives a message",
-        "done before the faults begin",
-        "a client waits for an answer",
-        "n2 receives a message",
-        "the function of n4 returned",
-        "n2 no longer answered c0 in time",
-        "the monitor `turns` got events until the faults",
-        "never reaches its assertions",
-        "the workload are NOT CHECKED",
-        "a task of it was still running",
-    ];
-    assert_contains(&printed("CARELESS"), &warnings);
-    let careful = printed("CAREFUL");
-    assert!(!careful.contains("the function of"), "{careful}");
-    assert!(!warnings.iter().any(|warning| careful.contains(warning)), "{careful}");
+fn each_careless_test_fails_or_gets_advice() {
+    for (example, passes, words) in [
+        ("a_client_that_gives_up", false, "c0 gives up its calls"),
+        ("a_node_that_waits", false, "n1 receives a message"),
+        ("a_request_that_is_never_sent", false, "n2 receives a message"),
+        ("a_client_that_is_ignored", false, "c1 gives up its calls"),
+        ("one_message_that_is_never_read", false, "n3 receives a message"),
+        ("one_message_that_is_never_read", false, "done before the faults begin"),
+        ("one_message_that_is_never_read", false, "a client waits for an answer"),
+        ("a_workload", true, "nothing judges the results of the workload"),
+        ("a_backup_that_returns", false, "the function of n4 returns"),
+        ("a_server_that_stops_beside_one_that_answers", false, "n2 no longer answered c0 in time"),
+        ("a_ring_that_loses_its_token", false, "the monitor `turns` got events until the faults"),
+        ("a_script_that_leaves_a_task", false, "a task of it was still running"),
+    ] {
+        let (mut test, folder) =
+            (Command::new(std::env::current_exe().unwrap()), tempfile::tempdir().unwrap());
+        test.args(["--exact", &format!("doubts::example_with_{example}")]).current_dir(&folder);
+        let output = test.env("CARELESS", "1").output().unwrap();
+        let printed = String::from_utf8([output.stdout, output.stderr].concat()).unwrap();
+        assert_eq!(output.status.success(), passes, "{printed}");
+        assert_contains(&printed, &[words]);
+    }
 }

@@ -1,0 +1,114 @@
+//! A test does not pass if it has not run all of its script, has reached no host, or has got errors that no fault explains.
+
+use std::process::Command;
+
+use stormglass_hosts::hosts::emit;
+use tokio::task::{spawn, spawn_local};
+use tokio::time::sleep;
+
+use crate::support::{Issued, SECOND, fails, ticket, with_server};
+
+/// The output of a test of this file, which must fail exactly if it has a mistake.
+fn printed_by(test: &str, mistake: &str) -> String {
+    let mut command = Command::new(std::env::current_exe().unwrap());
+    let output = command.args(["--exact", test]).env("MISTAKE", mistake).output().unwrap();
+    let printed = String::from_utf8([output.stdout, output.stderr].concat()).unwrap();
+    assert_eq!(output.status.success(), mistake.is_empty(), "{mistake}: {printed}");
+    printed
+}
+
+/// The next test runs this one with each of its mistakes.
+#[test]
+fn example() {
+    let (mut sim, mistake) = (with_server(false), std::env::var("MISTAKE").unwrap_or_default());
+    sim.script(async move |t| {
+        spawn(std::future::pending::<()>()).abort();
+        match &mistake[..] {
+            "task" => drop(spawn(sleep(SECOND))),
+            "local" => drop(spawn_local(sleep(SECOND))),
+            "wait" => drop(spawn(t.event::<Issued>())),
+            _ => spawn_local(sleep(SECOND)).await?,
+        }
+        Ok(())
+    });
+    sim.run();
+}
+
+#[test]
+fn a_script_that_leaves_something_undone_is_undecided() {
+    let printed = |mistake| printed_by("doubts::example", mistake);
+    for (mistake, doubt) in
+        [("task", "still running"), ("local", "still running"), ("wait", "has ended before its wait")]
+    {
+        let printed = printed(mistake);
+        assert!(printed.contains(doubt), "{mistake}: {printed}");
+    }
+}
+
+/// The next test runs this one with a wrong name and a wrong port.
+#[test]
+fn ignores_errors() {
+    let (mut sim, mistake) = (with_server(true), std::env::var("MISTAKE").unwrap_or_default());
+    sim.client(async move |_| {
+        match &mistake[..] {
+            "name" => drop(ticket("sever").await),
+            "port" => drop(tokio::time::timeout(SECOND, tokio::net::TcpStream::connect("server:7001")).await),
+            _ => drop(ticket("server").await),
+        }
+        Ok(())
+    });
+    sim.run();
+}
+
+#[test]
+fn a_client_that_reaches_no_host_is_undecided() {
+    for mistake in ["name", "port"] {
+        let printed = printed_by("doubts::ignores_errors", mistake);
+        assert!(
+            printed.contains("no host has answered a client")
+                && printed.contains(r#"sim.scenario(|it| it.accept("no-answer""#),
+            "{printed}"
+        );
+    }
+}
+
+#[test]
+fn a_wrong_answer_that_a_client_returns_as_an_error_fails() {
+    let mut sim = with_server(true);
+    sim.client(async |_| match ticket("server").await? {
+        4 => Err("ticket 4 was issued twice".into()),
+        _ => Ok(()),
+    });
+    fails(sim, &["VIOLATED", "no fault explains", "ticket 4 was issued twice"]);
+}
+
+#[test]
+fn rounds_that_keep_failing_after_the_recovery_fail() {
+    let mut sim = with_server(true);
+    sim.client(async |_| if ticket("server").await? % 10 == 1 { Ok(()) } else { Err("status 500".into()) });
+    sim.recovers_within(10 * SECOND);
+    fails(sim, &["VIOLATED", "recovers", "status 500"]);
+}
+
+#[test]
+fn a_known_failure_hides_no_later_one_of_its_monitor() {
+    let mut sim = with_server(true);
+    sim.client(async |_| ticket("server").await.map(drop));
+    sim.monitor("seen", |_, &Issued(ticket)| {
+        assert_ne!(ticket, 2, "the old bug");
+        assert_ne!(ticket, 5, "a new bug");
+    });
+    sim.known("check = 'seen'\npattern = 'the old bug'\nlink = 'https://example.com/1'");
+    fails(sim, &["VIOLATED", "a new bug"]);
+}
+
+#[test]
+fn a_boxed_event_reaches_the_monitor_of_its_value() {
+    let mut sim = with_server(true);
+    sim.client(async |_| {
+        emit(Box::new(Issued(0)));
+        ticket("server").await.map(drop)
+    });
+    sim.monitor("seen", |_, &Issued(ticket)| assert_ne!(ticket, 0, "it has arrived"));
+    fails(sim, &["VIOLATED", "it has arrived"]);
+}

@@ -1,0 +1,49 @@
+//! Evidence that vanishes is no success: a redirect in the place of an answer, a write that no member takes, a shard without markers.
+
+use std::{env, fs};
+
+use serde_json::json;
+use tempfile::{TempDir, tempdir};
+
+use super::building::{Layer, layout};
+use super::networks::python_library;
+use super::{run, shell};
+
+const INPUTS: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/../snapshots/inputs/evidence");
+
+fn stacks() -> TempDir {
+    let (folder, library) = (tempdir().unwrap(), python_library());
+    for file in fs::read_dir(INPUTS).unwrap().map(Result::unwrap) {
+        fs::copy(file.path(), folder.path().join(file.file_name())).unwrap();
+    }
+    let tools = env::var("STORMGLASS_PACKAGES").unwrap() + "/conda/redis-server=8.8.0/files/usr/local/bin";
+    let redis = Layer::new()
+        .programs(&[&format!("{tools}/redis-server"), &format!("{tools}/redis-cli")])
+        .file("data/empty", "");
+    let python = Layer::new().programs(&["/usr/bin/python3"]).folder(&library[1..], &library);
+    for (name, config, layer) in [
+        ("redis:7", json!({ "WorkingDir": "/data" }), redis),
+        ("python:3-slim", json!({ "Env": ["PYTHONHOME=/usr"] }), python),
+    ] {
+        let image = name.replace(':', "-");
+        layout(&folder.path().join(&image), name, &config, &[shell(), layer.bytes()]);
+        run(&folder, &format!("unpack oci:{image}"), 0);
+    }
+    folder
+}
+
+#[test]
+#[ignore = "needs Redis: just servers-test"]
+fn the_reported_inputs_do_not_pass() {
+    let folder = stacks();
+    for (files, code, phrase) in [
+        ("read-only.yaml", 1, "no member takes writes"),
+        ("redis-cluster.yaml", 1, "`a` is killed"),
+        ("-f base.yaml -f redirect-on-error.yaml", 1, "objectives"),
+        ("-f base.yaml -f redirect-slash.yaml", 3, "`POST /notes` is only redirected"),
+    ] {
+        let report =
+            run(&folder, &format!("run {files} --set seeds=1 --set stack.tries=0 --no-shrink"), code);
+        assert!(report.contains(phrase), "{files}: {report}");
+    }
+}
