@@ -77,6 +77,10 @@ def steps(seeds: str, drills: range) -> list[Step]:
             for number, half in enumerate(halves, 1)
         ),
         *parts("sabotage", "just sabotage 0 {}", ["model", *(f"program_{part}" for part in range(1, 5))]),
+        Step(
+            "sabotage/stacks",
+            f"STORMGLASS_SABOTAGE_SEED={drills.start} cargo test -q --workspace --test suite -- --ignored images::sabotage",
+        ),
         *parts("servers", "just servers-all '{}'", SERVERS),
         Step("unpacking", UNPACKING),
         Step("known-programs/servers", "just known-servers"),
