@@ -9,11 +9,11 @@ sub store {
     my ($request, $key) = @_;
     my @items = grep /\.$/, lines $log;
     s/.*/blank./ for $blanks ? @items[0 .. 1] : ();
-    return $1 >= 1 && $1 <= @items ? (200, $items[$1 - 1]) : $bug eq 'null' ? (200, 'null') : 404 if $request =~ m{^GET /items/(\d+)};
+    return $1 >= 1 && $1 <= @items ? (200, $bug eq 'hollow' ? qq({"id":$1,"paid":true}) : $items[$1 - 1]) : $bug eq 'null' ? (200, 'null') : $bug eq 'hollow' ? (200, qq({"id":$1,"paid":null})) : 404 if $request =~ m{^GET /items/(\d+)};
     return 200, scalar @items if $request !~ /^POST/;
 
     my ($id) = grep { $items[$_ - 1] eq "$key.\n" && $bug ne 'twice' } 1 .. @items;
-    if ($bug =~ /^(no-sync|null)$/) { open my $file, '>>', $log; print $file "$key.\n" } else { save $log, $id ? '' : "\n$key." }
+    if ($bug =~ /^(no-sync|null|hollow)$/) { open my $file, '>>', $log; print $file "$key.\n" } else { save $log, $id ? '' : "\n$key." }
     return 201, '{"id":' . ($id // @items + 1) . '}';
 }
 
@@ -39,6 +39,7 @@ sub web {
     my @answer = $address ? call \$address, $request, $body : 503;
     @answer = call \$address, $request, $body if $answer[0] == 503 && $address && ($ENV{RETRY} || $bug eq 'twice');
     $has_failed ||= $answer[0] == 503;
+    return 201, '{"id":null}' if $answer[0] == 503 && $request =~ /^POST/ && $bug eq 'nameless';
     select undef, undef, undef, 1.1 if $has_failed && $bug eq 'slow';
     return @answer;
 }

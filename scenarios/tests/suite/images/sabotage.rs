@@ -25,7 +25,7 @@ const SHAPES: [&str; 14] = [
 ];
 
 /// Each sabotage, with the shape that it needs, and its exit code.
-const SABOTAGES: [(&str, Option<&str>, i32); 24] = [
+const SABOTAGES: [(&str, Option<&str>, i32); 26] = [
     ("stuck-500", None, 1),
     ("stuck-404", None, 1),
     ("stuck-302", None, 1),
@@ -40,6 +40,8 @@ const SABOTAGES: [(&str, Option<&str>, i32); 24] = [
     ("no-sync", None, 1),
     ("no-volume", None, 1),
     ("null", None, 1),
+    ("hollow", None, 1),
+    ("nameless", None, 3),
     ("blanks", None, 1),
     ("slow", Some("plain"), 1),
     ("old-address", None, 1),
@@ -249,7 +251,7 @@ fn a_kept_loss_does_not_pass_when_nothing_can_be_read() {
                 "store => sub { save '/data/old', 1 if -e '/data/new'; save '/data/new', 1;",
             ),
     );
-    assert!(run(&folder, "run --kept", 3).contains("could not be read"));
+    assert!(run(&folder, "run --kept", 3).contains("the check had nothing to judge"));
 }
 
 fn outcome(folder: &TempDir, line: &str) -> (i32, String) {

@@ -176,7 +176,7 @@ fn the_printed_entry_hides_no_bug_with_another_service_or_status() {
             "new.yaml",
             &accepted.replace("$$two =", "$$two ||=").replace("(503", &format!("({status}")),
         );
-        shows(&folder, &format!("run new.yaml {QUICK}"), 1, r#"after: ["store"]"#);
+        shows(&folder, &format!("run new.yaml {QUICK}"), 1, r#"after: ["store""#);
     }
 }
 

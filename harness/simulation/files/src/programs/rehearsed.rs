@@ -45,9 +45,9 @@ pub struct Visit {
     /// Whether its `then` has worked.
     #[serde(default)]
     pub reads_back: bool,
-    /// Whether the answer to its `then` is neither empty nor `null`.
-    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
-    pub has_content: bool,
+    /// How many values the answer to its `then` has.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub values: Option<usize>,
     /// Which of the unique values of its body that answer repeats.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub echo: Option<usize>,
@@ -103,7 +103,7 @@ impl Visit {
             written: None,
             page,
             reads_back: false,
-            has_content: false,
+            values: None,
             echo: None,
             is_direct: true,
             usual: Vec::new(),

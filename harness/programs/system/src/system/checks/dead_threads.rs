@@ -5,6 +5,7 @@ use stormglass_core::sorted::SortedMap;
 use stormglass_core::time::{Duration, Time};
 
 use crate::system::host::event::Event;
+use crate::system::host::thread_log::ThreadLog;
 use crate::system::output::text::excerpt;
 use crate::system::output::text::without_numbers;
 
@@ -43,6 +44,22 @@ pub(super) struct Report {
     pub(super) is_undisturbed: bool,
     /// Whether its runtime says that the thread has served one request.
     pub(super) is_of_request: bool,
+    /// If its thread was seen to end: whether that was older than the first connection of its host.
+    pub(super) was_early: Option<bool>,
+    /// Whether a thread was seen to begin later.
+    pub(super) has_successor: bool,
+    /// Whether a fault has since ended its program.
+    pub(super) is_interrupted: bool,
+}
+
+impl Report {
+    /// Whether a fault has ended its program before anything showed what kind of thread it has lost.
+    pub(super) fn is_unjudged(&self) -> bool {
+        let is_told = self.is_undisturbed
+            || self.is_of_request
+            || self.was_early.is_some_and(|it| it || self.has_successor);
+        self.is_interrupted && !is_told
+    }
 }
 
 /// Returns the fields `on_host` and `is_undisturbed` of a report that ends now.
@@ -65,14 +82,19 @@ impl DeadThreads {
         }
     }
 
-    /// Removes the reports of a node that has lost its memory, and returns the messages of those that need its threads to be judged.
-    pub(super) fn forget(&mut self, node: NodeId) -> Vec<String> {
-        let messages = self.messages.entry(node).or_default();
-        let is_open = |it: &Report| !it.is_undisturbed && !it.is_of_request;
-        let open =
-            Vec::from_iter(messages.iter().filter(|(_, it)| is_open(it)).map(|(message, _)| message.clone()));
-        messages.retain(|_, it| !is_open(it));
-        open
+    /// Notes what has become of the threads, for `threads` knows nothing of them after a crash.
+    pub(super) fn follow<'t>(&mut self, threads: impl Fn(NodeId) -> Option<&'t ThreadLog>) {
+        for (&node, messages) in self.messages.iter_mut() {
+            for report in messages.values_mut().filter(|it| !it.is_interrupted) {
+                let Some(threads) = threads(node) else { continue };
+                report.was_early = report.was_early.max(threads.ended_at(report.on_host));
+                report.has_successor = threads.last_begin > report.on_host;
+            }
+        }
+    }
+
+    pub(super) fn interrupt(&mut self, node: NodeId) {
+        self.messages.entry(node).or_default().values_mut().for_each(|it| it.is_interrupted = true);
     }
 
     pub(super) fn of(&self, node: NodeId) -> impl Iterator<Item = (&String, &Report)> {
@@ -96,12 +118,19 @@ impl DeadThreads {
         let messages = self.messages.entry(node).or_default();
         if next.is_none() && messages.len() < MOST_MESSAGES {
             let ((on_host, is_undisturbed), is_of_request) = (circumstances(), line.contains(OF_REQUEST));
-            messages.entry(excerpt(without_numbers(line))).or_insert(Report {
+            let report = Report {
                 at,
                 on_host,
                 is_undisturbed,
                 is_of_request,
-            });
+                was_early: None,
+                has_successor: false,
+                is_interrupted: false,
+            };
+            let first = messages.entry(excerpt(without_numbers(line))).or_insert(report);
+            if first.is_unjudged() {
+                *first = report;
+            }
         }
     }
 }

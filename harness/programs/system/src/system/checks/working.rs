@@ -23,8 +23,7 @@ pub(super) struct KeepsWorking {
     ready: SortedSet<NodeId>,
     /// Whether an operator has acted, or a program has exited.
     is_disturbed: bool,
-    /// The uncaught errors after which a fault has ended their programs, so that this run cannot judge them.
-    interrupted: SortedSet<(NodeId, String)>,
+
     notes: Counts,
 }
 
@@ -46,16 +45,18 @@ impl<S: CheckedSystem> Monitor<S> for KeepsWorking {
             (world.node(id).map_or(Time::ZERO, |it| it.host.threads.now), is_calm && has_started)
         };
         self.threads.observe(at, id, event, &circumstances);
+        self.threads.follow(|id| Some(&world.node(id)?.host.threads));
         Verdict::Ok
     }
 
     fn on_crash(&mut self, _: Time, id: NodeId, _: &dyn View<S>) -> Verdict {
-        self.interrupted.extend(self.threads.forget(id).into_iter().map(|message| (id, message)));
+        self.threads.interrupt(id);
         Verdict::Ok
     }
 
     fn on_end(&mut self, at: Time, world: &dyn View<S>) -> Verdict {
         let mut verdict = Verdict::Ok;
+        self.threads.follow(|id| Some(&world.node(id)?.host.threads));
         for &id in world.cluster().nodes() {
             // The tests of a suite may provoke errors on purpose.
             let Some(node) = world.node(id).filter(|it| !it.is_suite() && !world.is_damaged(id)) else {
@@ -64,9 +65,7 @@ impl<S: CheckedSystem> Monitor<S> for KeepsWorking {
             for (message, report) in self.threads.of(id) {
                 verdict = verdict.and(judge_thread((id, node), message, report, &mut self.notes));
             }
-            for (_, message) in self.interrupted.iter().filter(|it| it.0 == id) {
-                unjudged(node.group_name(), message).add_unless(false, &mut self.notes);
-            }
+
             let is_calm = world.calm_since().is_some_and(|calm| calm + TIME_TO_START <= at);
             if is_calm
                 && node.is_running()
@@ -98,10 +97,12 @@ fn judge_thread(
     report: &Report,
     notes: &mut Counts,
 ) -> Verdict {
-    let (name, threads) = (node.group_name(), &node.host.threads);
-    let (was_early, has_successor) = (threads.ended_at(report.on_host), threads.last_begin > report.on_host);
-
-    unjudged(name, message).add_unless(true, notes);
+    let (name, Report { was_early, has_successor, .. }) = (node.group_name(), *report);
+    let is_open = report.is_unjudged();
+    unjudged(name, message).add_unless(!is_open, notes);
+    if is_open {
+        return Verdict::Ok;
+    }
 
     let what = match (was_early, has_successor) {
         _ if report.is_undisturbed => "without any fault, an uncaught error ends a thread or a task",

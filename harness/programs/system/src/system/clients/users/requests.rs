@@ -28,9 +28,16 @@ pub(crate) fn unique_values(request: &UserRequest, number: u64) -> Vec<String> {
     values.map(|it| filled(it, number)).collect()
 }
 
-/// Whether the body of an answer says more than that there is nothing.
-pub(crate) fn has_content(body: &[u8]) -> bool {
-    !matches!(body.trim_ascii(), b"" | b"null" | b"{}" | b"[]")
+/// How many values of an answer are neither `null` nor empty. A body that is not JSON is one value.
+pub(crate) fn count_values(body: &[u8]) -> usize {
+    fn count(value: &Value) -> usize {
+        match value {
+            Value::Array(items) => items.iter().map(count).sum(),
+            Value::Object(fields) => fields.values().map(count).sum(),
+            _ => usize::from(!value.is_null() && value != ""),
+        }
+    }
+    serde_json::from_slice(body).map_or(usize::from(!body.trim_ascii().is_empty()), |it| count(&it))
 }
 
 /// Whether it has a value, and not only a longer number that begins with it.

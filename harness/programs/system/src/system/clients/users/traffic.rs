@@ -9,7 +9,7 @@ use stormglass_files::programs::{Entry, UserRequest};
 
 use super::links::Fetch;
 use super::requests::{bytes, read_back, title};
-use super::requests::{has_content, repeats, unique_values};
+use super::requests::{count_values, repeats, unique_values};
 use super::visits::{Step, Visits};
 use crate::system::host::calls::error_of_answer;
 
@@ -25,6 +25,8 @@ pub(super) struct Traffic {
     sent: u64,
     open: Vec<Open>,
     created: Vec<Created>,
+    /// For each request, how many of its acknowledgements have lacked the value by which `then` finds the thing.
+    nameless: SortedMap<usize, usize>,
     /// The kinds of requests that have got the error of a server which they got in the rehearsal too, with its status and their number.
     pub(super) broken: SortedMap<String, (u16, usize)>,
 }
@@ -107,7 +109,8 @@ impl Traffic {
                 Purpose::Check(created) => {
                     let created = &mut self.created[created];
                     let is_whole = |body: &[u8]| {
-                        (has_content(body) || !step.rehearsed.requests[created.request].has_content)
+                        let usual = step.rehearsed.requests[created.request].values.unwrap_or(0);
+                        (usual == 0 || count_values(body) * 2 > usual)
                             && created.echo.as_ref().is_none_or(|it| repeats(body, it))
                     };
                     created.exists = Some(
@@ -139,8 +142,12 @@ impl Traffic {
             }
             if let (Purpose::Request(request), Some(200..300), Ok(answer)) = (purpose, status, result)
                 && is_acknowledged
-                && let Some(read) = read_back(&self.requests[request].1, &answer.body)
+                && self.requests[request].1.then.is_some()
             {
+                let Some(read) = read_back(&self.requests[request].1, &answer.body) else {
+                    *self.nameless.entry(request).or_default() += 1;
+                    continue;
+                };
                 self.send(request, &read, Purpose::Then(request), step);
                 let echo = step.rehearsed.requests[request].echo.and_then(|index| {
                     unique_values(&self.requests[request].1, number).into_iter().nth(index)
@@ -185,9 +192,10 @@ impl Traffic {
 
     pub(super) fn losses(&self) -> Vec<Loss> {
         let of_request = |(index, (_, request)): (usize, &(Entry, UserRequest))| {
-            let own = Vec::from_iter(
+            let mut own = Vec::from_iter(
                 self.created.iter().filter(|it| it.request == index).map(|it| it.exists.flatten()),
             );
+            own.extend(std::iter::repeat_n(None, self.nameless.get(&index).copied().unwrap_or(0)));
             let lost = own.iter().filter(|it| **it == Some(false)).count();
             let is_known = lost > 0 || !own.contains(&None);
             (!own.is_empty()).then(|| Loss {

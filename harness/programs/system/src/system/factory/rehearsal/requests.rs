@@ -13,7 +13,7 @@ use crate::system::clients::users::is_redirect;
 use crate::system::clients::users::{
     Errand, HttpAnswer, NOT_HTTP, TIMEOUT, read_back, request_bytes, request_title,
 };
-use crate::system::clients::users::{has_content, repeats, unique_values};
+use crate::system::clients::users::{count_values, repeats, unique_values};
 use crate::system::host::calls::error_of_answer;
 use crate::system::output::text::excerpt;
 
@@ -117,7 +117,7 @@ pub(super) fn rehearse(
                 written: Some(index),
                 page: String::new(),
                 reads_back: request.then.is_some(),
-                has_content: false,
+                values: None,
                 echo: None,
                 is_direct: true,
                 usual: Vec::new(),
@@ -338,7 +338,7 @@ impl Rehearsal<'_, '_> {
         let [(_, number, read), (.., next), ..] = &own[..] else { return };
         let Ok(answer) = self.judged(&visit.entry, read, 300) else { return };
         let values = unique_values(&self.stage.stack().request(visit), *number);
-        visit.has_content = has_content(&answer.body);
+        visit.values = Some(count_values(&answer.body));
         visit.echo = values.iter().position(|it| read.request != next.request && repeats(&answer.body, it));
     }
 
