@@ -140,10 +140,12 @@ fn kept(registry: fn() -> Registry, library: fn() -> Library) -> Vec<Trial> {
     trials.collect()
 }
 
+type Sources = (fn() -> Registry, fn() -> Library);
+
 /// The tests of a scenario. What cannot run is ignored from the start, because nextest reads that only from the list of tests.
 fn trials(
     name: String,
-    (registry, library): (fn() -> Registry, fn() -> Library),
+    (registry, library): Sources,
     (seeds, demands_promtool): (Seeds, bool),
     failures: &Arc<Failures>,
 ) -> Vec<Trial> {

@@ -78,7 +78,8 @@ fn compose(shape: &str, bug: &str) -> Value {
 
     match shape {
         "cache" => {
-            (services["cache"], services["web"]["environment"]["CACHE"]) = (service("cache", &[]), "1".into())
+            (services["cache"], services["web"]["environment"]["CACHE"]) =
+                (service("cache", &[]), "1".into());
         }
         "proxy" => {
             services["proxy"] = service("proxy", &["web"]);
@@ -92,7 +93,7 @@ fn compose(shape: &str, bug: &str) -> Value {
         }
         "worker" => services["worker"] = service("worker", &["store"]),
         "replicas" => {
-            (services["web"]["deploy"], services["web"]["ports"]) = (json!({ "replicas": 2 }), json!(["80"]))
+            (services["web"]["deploy"], services["web"]["ports"]) = (json!({ "replicas": 2 }), json!(["80"]));
         }
         "token" => {
             (services["web"]["environment"]["TOKEN"], settings["headers"]) =
@@ -111,7 +112,7 @@ fn compose(shape: &str, bug: &str) -> Value {
         "objective" => settings["objectives"] = json!([{ "recovery": "15s", "lost-writes": 0 }]),
         "alone" => {
             services["store"]["ports"] =
-                services.as_object_mut().unwrap().remove("web").unwrap()["ports"].take()
+                services.as_object_mut().unwrap().remove("web").unwrap()["ports"].take();
         }
         "external" => services["web"]["environment"]["BUG"] = "outside-call".into(),
         "ssh" => {
@@ -192,8 +193,9 @@ fn no_sabotaged_stack_passes_in_any_format() {
 #[test]
 #[ignore = "runs many real processes: just servers-test"]
 fn no_sabotaged_stack_passes_in_any_mode() {
+    type Mode = fn(&TempDir) -> (i32, String);
     let folder = stacks();
-    let modes: [fn(&TempDir) -> (i32, String); 3] = [
+    let modes: [Mode; 3] = [
         |folder| outcome(folder, "run shop.yaml --set seeds=2 --seeds 2 --no-shrink"),
         |folder| {
             _ = std::fs::remove_dir_all(folder.path().join("night"));

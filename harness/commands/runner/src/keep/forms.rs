@@ -163,7 +163,7 @@ impl Keeper<'_> {
                 Ok(None) => print(out, &format!(" kept     {}: it needs no renewal", file.display()))?,
                 Ok(Some(Summary::Stopped)) => return Summary::Stopped.print("", out),
                 Ok(Some(summary)) => {
-                    status = status.max(summary.print(&format!(" renewed  {}", file.display()), out)?)
+                    status = status.max(summary.print(&format!(" renewed  {}", file.display()), out)?);
                 }
                 Err(error) => errors.push(error.to_string()),
             }

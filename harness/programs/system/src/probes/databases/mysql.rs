@@ -204,7 +204,7 @@ impl Mysql {
                 return Ok(Step::Done(Reply::Markers(take(&mut self.markers))));
             }
             (State::Rows, Task::ReadAll | Task::AskLoss, [_len, digits @ ..]) => {
-                self.markers.push(parse_marker(digits)?)
+                self.markers.push(parse_marker(digits)?);
             }
             (State::Rows, _, b"\x010" | b"\x03OFF") => self.state = State::Writable,
             (State::Rows, _, [..0xfb, _, ..]) => self.state = State::ReadOnly,

@@ -100,7 +100,7 @@ impl Protocol for Postgres {
                 self.markers.push(parse_marker(body.0)?);
             }
             (b'C', Task::ReadAll | Task::AskLoss) => {
-                self.reply = Some(Reply::Markers(take(&mut self.markers)))
+                self.reply = Some(Reply::Markers(take(&mut self.markers)));
             }
             (b'C', Task::Prepare | Task::Write(_)) => self.reply = Some(Reply::Ok),
             (b'Z', _) => return self.reply.take().map(Step::Done).ok_or_else(|| malformed("end of a query")),

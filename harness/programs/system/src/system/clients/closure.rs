@@ -37,10 +37,10 @@ impl ClientClosure {
     pub(super) fn step(&mut self, stimulus: Stimulus, launch: &Launch, member: &Member, cx: &mut Cx<'_>) {
         match &stimulus {
             Stimulus::Invoke(Operation::Test { json, kind, .. }) => {
-                (self.due, self.is_round, self.has_heard) = (Some(json.clone()), kind == ROUND, false)
+                (self.due, self.is_round, self.has_heard) = (Some(json.clone()), kind == ROUND, false);
             }
             Stimulus::Packet(_, packet) if packet.has_data() => {
-                (self.has_heard, self.host.has_asked) = (true, false)
+                (self.has_heard, self.host.has_asked) = (true, false);
             }
             _ => {}
         }
@@ -94,7 +94,7 @@ impl ClientClosure {
                 cx,
             ),
             ["fail", why] if self.is_round && (!self.has_heard || self.host.has_asked) => {
-                complete(Outcome::Info(reason(why)), cx)
+                complete(Outcome::Info(reason(why)), cx);
             }
             ["fail", why] => complete(Outcome::Fail(reason(why)), cx),
             ["info", why] => complete(Outcome::Info(reason(why)), cx),

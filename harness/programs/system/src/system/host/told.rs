@@ -36,7 +36,7 @@ pub(super) fn take(words: &[String], member: &Member, cx: &mut Cx<'_>) -> bool {
             cx.emit(Event::Panicked(Failure::new(message, Some(place))));
         }
         [verb, text] if verb == "advise" => {
-            cx.emit(Event::Note(Sign::TestCode.note("closure", printable(text.as_bytes()))))
+            cx.emit(Event::Note(Sign::TestCode.note("closure", printable(text.as_bytes()))));
         }
         [verb] if verb == "tasks-left" => cx.emit(Event::Note(Sign::OpenTask.note(SCRIPT, TASKS_LEFT))),
         _ => return false,
