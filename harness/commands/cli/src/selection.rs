@@ -89,9 +89,12 @@ impl App {
             self.library.is_shipped(name)
                 && own.iter().any(|it| is_for_ci || group(it) == group(name) && !name.contains("/bug-"))
         };
-        names.iter().find(is_substitute).map_or(Ok(()), |name| Err(UsageError::new(format!(
-"`{}` has no scenario `{name}`, and the shipped one would test nothing of your project; to use that, run `{}`",
-self.library.folder().display(), self.line(&format!("copy {name}"))))))
+        let Some(name) = names.iter().find(is_substitute) else { return Ok(()) };
+        let (folder, copy) = (self.library.folder().display(), self.line(&format!("copy {name}")));
+        let why = "the shipped one would test nothing of your project";
+        Err(UsageError::new(format!(
+            "`{folder}` has no scenario `{name}`, and {why}; to use that, run `{copy}`"
+        )))
     }
 
     /// Accepts that these seeds do not test the alerts of a scenario, if the command line has chosen that or the scenario is a shipped one.

@@ -80,6 +80,7 @@ signs! {
         Unwritable "unwritable",
         Overbooked "overbooked",
         SyncedMemory "synced-memory",
+        NoVolume "no-volume",
         UnknownMemory "unknown-memory",
         UnreadLog "unread-log",
         IdleCommands "idle-commands",

@@ -396,6 +396,9 @@ pub enum Notice {
     /// A program has synced a file in this anonymous volume, for the first time on this machine.
     #[doc(hidden)]
     SyncedAnonymous(String),
+    /// The same for a folder in the root that is in no volume.
+    #[doc(hidden)]
+    SyncedLayer(String),
     /// A lookup has found the container of this host, for the first time on this machine.
     #[doc(hidden)]
     Found(Ipv4Addr),

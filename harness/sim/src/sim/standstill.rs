@@ -45,7 +45,7 @@ impl Standstill {
             [&self.runs.all, &self.runs.steady, &self.runs.stopped].map(|count| count.load(Relaxed));
         (stopped > 0 && steady * 2 > all).then(|| {
             let text = format!("in some runs, the monitor `{monitor}` got events until the faults, and none at the end; the nodes may wait for ever, which a client would show");
-Sign::Standstill.note(monitor, text)
+            Sign::Standstill.note(monitor, text)
         })
     }
 }

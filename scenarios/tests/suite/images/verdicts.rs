@@ -106,6 +106,31 @@ fn a_lost_write_fails_in_each_mode_and_format_unless_an_objective_allows_it() {
 
 #[test]
 #[ignore = "runs many real processes: just servers-test"]
+fn a_good_status_does_not_hide_damaged_data() {
+    let (folder, line) = (stacks(), &format!("run edited.yaml {QUICK}"));
+    run(&folder, &format!("run bookings.yaml --test tests {QUICK}"), 0);
+    for (bug, options, code, phrase) in [
+        ("note", "", 1, "acknowledged writes of `POST /bookings` are lost"),
+        ("segment", "--set stack.interval=20ms", 1, "acknowledged writes of `POST /bookings` are lost"),
+        ("cancel", "--test tests", 1, "loses power after it has answered"),
+        ("price", "", 3, "`price` of something that `POST /bookings` has created"),
+        ("number", "", 3, "have the same number in `number`"),
+        ("job", "", 3, "keeps its first value in `status`"),
+        ("total", "", 3, "`GET /bookings` counts the writes in `total`"),
+        ("rates", "", 3, "`GET /rates` succeeds, but its answer has lost"),
+    ] {
+        edit(&folder, "bookings.yaml", "correct]", &format!("{bug}]"));
+        shows(&folder, &format!("{line} {options}"), code, phrase);
+    }
+    edit(&folder, "bookings.yaml", "correct]", "no-volume]");
+    edit(&folder, "edited.yaml", r#", then: "GET /bookings/{/id}""#, "");
+    shows(&folder, line, 3, "`api` saves data under /bookings");
+    edit(&folder, "bookings.yaml", "exit !!", r#"print "=== 1 failed in 0.1s ===\n"; "#);
+    shows(&folder, &format!("{line} --test tests"), 2, "without any fault, the suite `tests` fails");
+}
+
+#[test]
+#[ignore = "runs many real processes: just servers-test"]
 fn a_doubt_is_undecided_until_the_project_settles_it() {
     let folder = stacks();
     for (file, phrase) in [

@@ -251,6 +251,8 @@ fn sync_file(call: &mut Call<'_>, id: FileId, scope: &Scope) -> Outcome {
         call.os.report.tell_once(fs.path_text(folder), notice);
     } else if let Some(path) = fs.anonymous_volume_of(inode) {
         call.os.report.tell_once(format!("the anonymous volume {path}"), Notice::SyncedAnonymous);
+    } else if fs.is_in_container(inode) && !is_lock() {
+        call.os.report.tell_once(fs.path_text(fs.top_folder(inode)), Notice::SyncedLayer);
     }
     call.hold(id);
     let outcome = sync(call, &|fs| fs.begin_sync(inode, scope));

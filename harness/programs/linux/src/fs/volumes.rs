@@ -188,6 +188,15 @@ impl FileSystem {
         self.mount_of(ino).filter(|mount| mount.volume.is_anonymous).map(|mount| mount.volume.path.as_str())
     }
 
+    /// Whether it is a file that a new container would not have.
+    pub(crate) fn is_in_container(&self, ino: Ino) -> bool {
+        let inode = self.inode(ino);
+        self.config.image.is_some()
+            && self.volume_of(ino) == ROOT
+            && inode.links > 0
+            && matches!(inode.kind, super::Kind::File(_))
+    }
+
     /// The volumes with their paths after all links.
     pub(crate) fn volumes(&self) -> impl Iterator<Item = (String, &Volume)> {
         self.mounts.iter().map(|mount| (self.path_text(mount.root), &mount.volume))

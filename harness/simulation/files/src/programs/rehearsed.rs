@@ -45,7 +45,7 @@ pub struct Visit {
     /// Whether its `then` has worked.
     #[serde(default)]
     pub reads_back: bool,
-    /// How many values the answer to its `then` has.
+    /// How many values the answer to its `then` has, or else its own answer.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub values: Option<usize>,
     /// Which of the unique values of its body that answer repeats.

@@ -2,6 +2,7 @@
 
 mod calm;
 mod causes;
+mod comparing;
 mod duplicates;
 mod findings;
 mod links;
@@ -12,6 +13,7 @@ mod objectives;
 mod recovery;
 mod requests;
 mod suite;
+mod things;
 mod traffic;
 mod visits;
 

@@ -42,7 +42,7 @@ pub(super) fn rehearse(stage: &mut Stage<'_>, start: Duration) -> Result<Rehears
     }
     let entries = stage.entries();
     rehearsed.untested.extend(unused_entries(stage, &rehearsed));
-    rehearsed.untested.extend(lacks(stage));
+    rehearsed.untested.extend(lacks(stage, &rehearsed));
     let is_published = |service: &str, port| entries.iter().any(|it| it.to == service && it.port == port);
     let (has_requests, has_published) = (
         !rehearsed.requests.is_empty(),
@@ -125,14 +125,28 @@ fn unused_entries(stage: &mut Stage<'_>, rehearsed: &Rehearsed) -> Vec<Note> {
 }
 
 /// What the services have lacked while they served requests. Their work may then have been left out without an error.
-fn lacks(stage: &mut Stage<'_>) -> Vec<Note> {
-    let member = stage.member.clone();
+fn lacks(stage: &mut Stage<'_>, rehearsed: &Rehearsed) -> Vec<Note> {
+    let (member, mut lacks) = (stage.member.clone(), stage.state().lacks.clone());
+    // The loss of what is read back is judged, and a job has no replacement.
+    lacks.retain(|(host, lack)| {
+        !matches!(lack, Lack::Volume(_))
+            || !rehearsed.requests.iter().any(|it| it.reads_back)
+                && !rehearsed.databases.iter().any(|it| it.service == member.service_of(*host))
+                && !member.is_suite(*host)
+                && host.node().and_then(|it| stage.node(it)).is_some_and(ProgramNode::is_running)
+    });
     let note = |(host, lack): &(Address, Lack)| match (member.service_of(*host), lack) {
         (service, Lack::Host(name)) => {
             let text = format!(
                 "a request makes `{service}` call {name}, which the project lacks, so that work is not tested; add a service with this name in `aliases`"
             );
             Some(Sign::OutsideCall.note(name, text))
+        }
+        (service, Lack::Volume(folder)) => {
+            let text = format!(
+                "`{service}` saves data under {folder}, which a new container loses, and no request reads data back; mount a volume there, or add a request with `then`"
+            );
+            Some(Sign::NoVolume.note(format!("{folder} of {service}"), text))
         }
         (_, Lack::Call(call)) if call.starts_with(REFUSED_FILE) => None,
         (service, Lack::Call(call)) => {
@@ -142,7 +156,7 @@ fn lacks(stage: &mut Stage<'_>) -> Vec<Note> {
             Some(Sign::UnsupportedCall.note(call, text))
         }
     };
-    stage.state().lacks.iter().filter_map(note).collect()
+    lacks.iter().filter_map(note).collect()
 }
 
 /// Why the requests of the users, which began at this time, test nothing.

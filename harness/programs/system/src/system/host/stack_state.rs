@@ -13,6 +13,8 @@ use super::wiretap::Wiretap;
 const MOST_HAPPENINGS: usize = 20_000;
 /// This many of the last lines of a suite are kept.
 const LAST_LINES: usize = 400;
+/// A runner prints its summary within this many lines of its end.
+const SUMMARY_LINES: usize = 5;
 
 #[derive(Clone, Default)]
 pub(crate) struct StackState {
@@ -43,6 +45,8 @@ pub(crate) enum Lack {
     Host(String),
     /// A system call, or a special file.
     Call(String),
+    /// A volume for the folder in which a program has synced a file.
+    Volume(String),
 }
 
 /// Something that a node has logged or undergone.
@@ -167,7 +171,24 @@ impl Pass {
 
     /// Some runners exit with 0 whatever their tests do.
     pub(crate) fn has_passed(&self) -> bool {
-        self.exit == Some(Exit::Status(0)) && self.failed_tests().next().is_none()
+        self.exit == Some(Exit::Status(0)) && self.failed_tests().next().is_none() && !self.prints_failure()
+    }
+
+    /// Without a JUnit file: whether its last lines report a failure. A pipe such as `| tee` hides the status of a runner.
+    fn prints_failure(&self) -> bool {
+        let is_failure = |line: &String| {
+            let words = Vec::from_iter(line.split([' ', '\t', ',', ':']).filter(|it| !it.is_empty()));
+            let is_count = |word: &str| word.parse::<u32>().is_ok_and(|it| it > 0);
+            match words[..] {
+                ["AssertionError" | "FAIL" | "FAILED", ..] => true,
+                ["#" | "ℹ", "fail", count] | [count, "failing"] => is_count(count),
+                [.., "in", _] | [.., "in", _, _] | ["Tests", ..] => {
+                    words.windows(2).any(|it| is_count(it[0]) && it[1] == "failed")
+                }
+                _ => false,
+            }
+        };
+        self.tests.is_empty() && self.output.iter().rev().take(SUMMARY_LINES).any(is_failure)
     }
 
     pub(crate) fn failed_tests(&self) -> impl Iterator<Item = (&str, &str)> {

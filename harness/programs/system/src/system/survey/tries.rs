@@ -32,6 +32,7 @@ enum Recipe {
     StopCallee,
     Answer503,
     LoseAnswer,
+    PowerOffAfter,
 }
 
 /// The tries at the calls of a calm run that begin in `window`, the most promising first.
@@ -55,11 +56,14 @@ pub(super) fn all(calm: &Observed, driver: Driver, window: &Range<Time>) -> Vec<
                 let mut setting = recipe.setting(call, driver, calm);
                 setting.recover.tests_again = driver == Driver::Suite && point == 0;
                 // Otherwise the next request of the suite would get an honest error, which hides the result of this one.
-                if recipe == Recipe::Refuse && driver == Driver::Suite {
+                if matches!(recipe, Recipe::Refuse | Recipe::PowerOffAfter) && driver == Driver::Suite {
                     setting = setting.held();
                 }
                 if point == 0 || recipe <= Recipe::KillCaller {
-                    tries.push(((point, !call.is_write(), recipe, call.began), setting));
+                    tries.push((
+                        (recipe == Recipe::PowerOffAfter, point, !call.is_write(), recipe, call.began),
+                        setting,
+                    ));
                 }
             }
         }
@@ -105,6 +109,7 @@ fn recipes(call: &Call, driver: Driver, is_of_driver: bool, is_awaited: bool) ->
         (Recipe::StopCallee, is_long && is_http),
         (Recipe::Answer503, is_inner && asserts && is_http && is_write),
         (Recipe::LoseAnswer, is_inner && is_http && is_write),
+        (Recipe::PowerOffAfter, is_of_driver && driver == Driver::Suite && is_http && is_write),
     ];
     wanted.into_iter().filter(|(_, is_wanted)| *is_wanted).map(|(recipe, _)| recipe).collect()
 }
@@ -165,6 +170,12 @@ impl Recipe {
             Recipe::PowerOffCallee => (
                 format!("`{callee}` loses power during {request}"),
                 during,
+                BRIEF,
+                inject(ServiceFault::PowerLoss, &[call.callee]),
+            ),
+            Recipe::PowerOffAfter => (
+                format!("`{callee}` loses power after it has answered {request}"),
+                call.executed.zip(call.ended).map_or(during, |(sent, got)| sent + got.since(sent) / 2),
                 BRIEF,
                 inject(ServiceFault::PowerLoss, &[call.callee]),
             ),

@@ -69,6 +69,8 @@ enum Trouble<'t> {
     Idleness(&'t str, u16, &'t str),
     /// Requests of one kind succeed, but only slowly.
     Slowness(Visit),
+    /// Those with this title succeed, but without their content.
+    Hollow(String),
 }
 
 impl Recovery {
@@ -171,7 +173,8 @@ impl Recovery {
             return false;
         }
         // Requests that succeed can still read what was written.
-        self.has_recovered = matches!(trouble, Trouble::Idleness(..) | Trouble::Slowness(_));
+        self.has_recovered =
+            matches!(trouble, Trouble::Idleness(..) | Trouble::Slowness(_) | Trouble::Hollow(_));
         // Each kind of request is a finding of its own, so that a known failure of one hides no other.
         let last = visits.last_failure().filter(|_| matches!(trouble, Trouble::Requests));
         let since = last.map_or(Time::MAX, |it| {
@@ -224,6 +227,7 @@ impl Recovery {
         let idle = step.rehearsed.calls.iter().find(|(_, port, kind)| !made.contains(&(*port, kind.clone())));
         idle.map(|(service, port, kind)| Trouble::Idleness(service, *port, kind))
             .or_else(|| visits.slowed().cloned().map(Trouble::Slowness))
+            .or_else(|| traffic.hollow().map(Trouble::Hollow))
     }
 
     fn report(
@@ -254,6 +258,9 @@ impl Recovery {
                     .find(|it| it.kind().as_deref() == Some(kind))
                     .map_or("one kind of call".to_owned(), |it| format!("`{}`", it.class()));
                 return findings.undecided(check::RECOVERS, format!("`{service}` has sent {name} to port {port} all the time before the fault, and no longer does; it still polls {waited} later, so test with a suite whether its work gets done"));
+            }
+            (Trouble::Hollow(title), _) => {
+                return findings.undecided(check::RECOVERS, format!("`{title}` succeeds, but its answer has lost most of the values that it had in the rehearsal; if that content can rightly vanish, accept it"));
             }
             (Trouble::Slowness(visit), _) => {
                 let (title, took) = (visit.title(), visit.span.end.since(visit.span.start).rough());
@@ -297,7 +304,7 @@ impl Recovery {
             Trouble::Requests => failure.map(Visit::symptom).unwrap_or_default(),
             Trouble::Database(markers) => short(markers.error.as_deref().unwrap_or("no answer")).to_owned(),
             Trouble::Silence(_, port) => format!("it no longer calls port {port}"),
-            Trouble::Idleness(..) | Trouble::Slowness(_) => String::new(),
+            Trouble::Idleness(..) | Trouble::Slowness(_) | Trouble::Hollow(_) => String::new(),
         };
         findings.violated_by(
             check::RECOVERS,
@@ -360,6 +367,14 @@ impl Recovery {
         let restarted =
             |service: &str| state.were_unsteady.iter().any(|&host| step.member.service_of(host) == service);
         losses::judge(&measured, (&self.settings, &restarted), &step.stack.written.objectives, findings);
+        // A loss explains these signs, and is judged already.
+        let may_lose = step.stack.written.objectives.iter().any(|it| it.lost_writes > Some(0));
+        if self.has_recovered
+            && !may_lose
+            && measured.losses.iter().all(|it| !it.is_request || it.lost == Some(0))
+        {
+            traffic.doubts().into_iter().for_each(|doubt| findings.undecided(check::WRITES_KEPT, doubt));
+        }
         findings.measured = Some(measured);
     }
 
@@ -369,12 +384,16 @@ impl Recovery {
             "{title} still gets {error} at the end, {} after the fault",
             step.now.since(self.calm).rough()
         );
-        let is_outdated = visits.first_success(&visit.kind).is_none();
-        match visit.doubt() {
-_ if is_outdated => findings.undecided(check::RECOVERS, format!("{title} gets {error}, and has never succeeded in this run; if the service has changed, write its requests under `requests`")),
-Some(doubt) => findings.undecided(check::RECOVERS, format!("{summary}; {doubt}")),
-None => findings.violated_by(check::RECOVERS, (format!("{title} is refused for ever"), short(error).to_owned()), summary, Vec::new()),
-}
+        if visits.first_success(&visit.kind).is_none() {
+            let help = "if the service has changed, write its requests under `requests`";
+            let reason = format!("{title} gets {error}, and has never succeeded in this run; {help}");
+            findings.undecided(check::RECOVERS, reason);
+        } else if let Some(doubt) = visit.doubt() {
+            findings.undecided(check::RECOVERS, format!("{summary}; {doubt}"));
+        } else {
+            let identity = (format!("{title} is refused for ever"), short(error).to_owned());
+            findings.violated_by(check::RECOVERS, identity, summary, Vec::new());
+        }
     }
 
     /// What is wrong without any fault is reported once among the experiments, and in each storm.

@@ -9,7 +9,7 @@ use stormglass_files::programs::{Entry, Stack, UserRequest};
 use crate::system::host::calls::REQUEST_NUMBER;
 
 /// A text of the request with this number.
-fn filled(text: &str, number: u64) -> String {
+pub(super) fn filled(text: &str, number: u64) -> String {
     let [high, low] = [1, 2].map(|part| mix(number, part));
     let uuid = format!(
         "{:08x}-{:04x}-4{:03x}-8{:03x}-{:012x}",

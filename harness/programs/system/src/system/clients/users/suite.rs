@@ -125,8 +125,8 @@ pub(super) fn judge_first_passes(
             }
             TestResult::Suspect if settings.is_storm => findings.note(Sign::LateResult.note("suite", format!(
                 "during a storm, {} fails although its requests succeed; its results may only have been late, which the experiments tell apart",
-culprit(pass, step).0
-))),
+                culprit(pass, step).0
+            ))),
             TestResult::Suspect => findings.has_suspect = true,
             _ => {}
         }

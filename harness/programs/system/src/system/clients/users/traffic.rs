@@ -7,14 +7,13 @@ use stormglass_core::time::{Duration, Time};
 use stormglass_explore::resilience::Loss;
 use stormglass_files::programs::{Entry, UserRequest};
 
+use super::HttpAnswer;
+use super::comparing::Tallies;
 use super::links::Fetch;
-use super::requests::{bytes, read_back, title};
-use super::requests::{count_values, repeats, unique_values};
+use super::requests::{bytes, count_values, read_back, title};
+use super::things::Things;
 use super::visits::{Step, Visits};
 use crate::system::host::calls::error_of_answer;
-
-/// At most this many of the things that were created are read again: the first ones, which the faults have met.
-const MOST_READ_BACK: usize = 40;
 
 #[derive(Clone, Default)]
 pub(super) struct Traffic {
@@ -24,9 +23,8 @@ pub(super) struct Traffic {
     turn: usize,
     sent: u64,
     open: Vec<Open>,
-    created: Vec<Created>,
-    /// For each request, how many of its acknowledgements have lacked the value by which `then` finds the thing.
-    nameless: SortedMap<usize, usize>,
+    /// What the answers to each request have shown.
+    seen: Vec<Seen>,
     /// The kinds of requests that have got the error of a server which they got in the rehearsal too, with its status and their number.
     pub(super) broken: SortedMap<String, (u16, usize)>,
 }
@@ -43,28 +41,18 @@ struct Open {
 enum Purpose {
     /// With the index of the request.
     Request(usize),
-    Then(usize),
-    /// With the index of what was created.
-    Check(usize),
+    /// With the indexes of the request and of what it has created.
+    Then(usize, usize),
+    Check(usize, usize),
 }
 
-/// Something whose creation was acknowledged.
-#[derive(Clone)]
-struct Created {
-    request: usize,
-    read: UserRequest,
-    /// A value of its request that a read must repeat.
-    echo: Option<String>,
-    /// After the recovery: whether it exists, if the answer says so.
-    exists: Option<Option<bool>>,
-    /// Whether a later thing has got its name.
-    is_replaced: bool,
-}
-
-impl Created {
-    fn may_appear(&self) -> bool {
-        !self.is_replaced && self.exists != Some(Some(true))
-    }
+#[derive(Clone, Default)]
+struct Seen {
+    things: Things,
+    acknowledged: u64,
+    tallies: Tallies,
+    /// Whether its last answer has lacked most of the values that it had in the rehearsal.
+    is_hollow: bool,
 }
 
 /// Whether a status sends the client elsewhere.
@@ -76,6 +64,7 @@ impl Traffic {
     pub(super) fn begin(&mut self, every: Duration, step: &Step<'_>) {
         let visits = step.rehearsed.requests.iter();
         self.requests = visits.map(|visit| (visit.entry.clone(), step.stack.request(visit))).collect();
+        self.seen = vec![Seen::default(); self.requests.len()];
         self.pace = (!self.requests.is_empty()).then_some((every, step.now));
     }
 
@@ -105,24 +94,19 @@ impl Traffic {
             let status = result.as_ref().ok().map(|answer| answer.status);
             let line = match purpose {
                 Purpose::Request(request) => &self.requests[request].1.request,
-                Purpose::Then(request) => self.requests[request].1.then.as_ref().expect("it has been sent"),
-                Purpose::Check(created) => {
-                    let created = &mut self.created[created];
-                    let is_whole = |body: &[u8]| {
-                        let usual = step.rehearsed.requests[created.request].values.unwrap_or(0);
-                        (usual == 0 || count_values(body) * 2 > usual)
-                            && created.echo.as_ref().is_none_or(|it| repeats(body, it))
-                    };
-                    created.exists = Some(
-                        result
-                            .ok()
-                            .filter(|it| matches!(it.status, 200..300 | 404 | 410))
-                            .map(|it| it.status < 300 && is_whole(&it.body)),
+                Purpose::Then(request, _) => {
+                    self.requests[request].1.then.as_ref().expect("it has been sent")
+                }
+                Purpose::Check(request, thing) => {
+                    self.seen[request].things.note_last_read(
+                        thing,
+                        result.as_ref().ok(),
+                        &step.rehearsed.requests[request],
                     );
                     continue;
                 }
             };
-            let (Purpose::Request(request) | Purpose::Then(request)) = purpose else { continue };
+            let (Purpose::Request(request) | Purpose::Then(request, _)) = purpose else { continue };
             let error = match &result {
                 Ok(answer) if is_redirect(answer.status) && step.rehearsed.requests[request].is_direct => {
                     Some(answer.status.to_string())
@@ -140,73 +124,90 @@ impl Traffic {
                 }
                 _ => visits.add(title(line), began..step.now, error, status),
             }
-            if let (Purpose::Request(request), Some(200..300), Ok(answer)) = (purpose, status, result)
-                && is_acknowledged
-                && self.requests[request].1.then.is_some()
-            {
-                let Some(read) = read_back(&self.requests[request].1, &answer.body) else {
-                    *self.nameless.entry(request).or_default() += 1;
-                    continue;
-                };
-                self.send(request, &read, Purpose::Then(request), step);
-                let echo = step.rehearsed.requests[request].echo.and_then(|index| {
-                    unique_values(&self.requests[request].1, number).into_iter().nth(index)
-                });
-                self.note_created(request, read, echo);
+            match (purpose, result) {
+                (Purpose::Request(_), Ok(answer @ HttpAnswer { status: 200..300, .. }))
+                    if is_acknowledged =>
+                {
+                    self.note_success((request, number), &answer.body, step);
+                }
+                (Purpose::Then(_, thing), Ok(answer @ HttpAnswer { status: 200..300, .. }))
+                    if is_acknowledged =>
+                {
+                    self.seen[request].things.note_first_read(thing, &answer.body);
+                }
+                _ => {}
             }
         }
     }
 
-    /// If it has the name of an earlier thing, a counter has begun again, and that thing is lost. Some requests always use one name.
-    fn note_created(&mut self, request: usize, read: UserRequest, echo: Option<String>) {
-        let has_names =
-            self.created.iter().any(|it| it.request == request && it.read.request != read.request);
-        let same = self
-            .created
-            .iter_mut()
-            .filter(|it| has_names && it.request == request && it.read.request == read.request);
-        same.for_each(|it| (it.exists, it.is_replaced) = (Some(Some(false)), true));
-        self.created.push(Created { request, read, echo, exists: None, is_replaced: false });
+    fn note_success(&mut self, (index, number): (usize, u64), body: &[u8], step: &mut Step<'_>) {
+        let is_read = |request: &UserRequest| request.request.starts_with("GET ");
+        let writes = self.requests.iter().zip(&self.seen).filter(|((_, request), _)| !is_read(request));
+        let written = writes.map(|(_, seen)| seen.acknowledged).min();
+        let (request, visit, seen) =
+            (&self.requests[index].1, &step.rehearsed.requests[index], &mut self.seen[index]);
+        seen.acknowledged += 1;
+        match read_back(request, body) {
+            Some(read) => {
+                let thing = seen.things.add((request, number), read.clone(), visit);
+                self.send(index, &read, Purpose::Then(index, thing), step);
+            }
+            None if request.then.is_some() => seen.things.add_nameless(),
+            None if is_read(request) => {
+                seen.is_hollow =
+                    visit.values.is_some_and(|usual| usual > 0 && count_values(body) * 2 <= usual);
+                written.into_iter().for_each(|written| seen.tallies.observe(body, written));
+            }
+            None => {}
+        }
     }
 
     /// Reads the next thing that was created. Returns whether all have been read.
     pub(super) fn check_created(&mut self, step: &mut Step<'_>) -> bool {
-        self.created.truncate(MOST_READ_BACK);
-        let next = self.created.iter().position(|it| it.exists.is_none());
-        if let Some(index) = next.filter(|_| self.open.is_empty()) {
-            let Created { request, read, .. } = self.created[index].clone();
-            self.send(request, &read, Purpose::Check(index), step);
-            _ = self.open.last_mut().map(|it| it.fetch.poll(step.network, step.now));
+        if !self.open.is_empty() {
+            return self.seen.iter().all(|it| it.things.is_empty());
         }
-        next.is_none()
+        let next =
+            self.seen.iter_mut().enumerate().find_map(|(request, it)| Some((request, it.things.unread()?)));
+        let Some((request, (thing, read))) = next else { return true };
+        self.send(request, &read, Purpose::Check(request, thing), step);
+        _ = self.open.last_mut().map(|it| it.fetch.poll(step.network, step.now));
+        false
     }
 
     /// Whether a second read could find something that the first one has missed.
     pub(super) fn has_misses(&self) -> bool {
-        self.created.iter().any(Created::may_appear)
+        self.seen.iter().any(|it| it.things.has_misses())
     }
 
     pub(super) fn forget_misses(&mut self) {
-        self.created.iter_mut().filter(|it| it.may_appear()).for_each(|it| it.exists = None);
+        self.seen.iter_mut().for_each(|it| it.things.forget_misses());
+    }
+
+    fn titled(&self) -> impl Iterator<Item = (String, &Seen)> {
+        self.requests.iter().map(|(_, it)| title(&it.request)).zip(&self.seen)
     }
 
     pub(super) fn losses(&self) -> Vec<Loss> {
-        let of_request = |(index, (_, request)): (usize, &(Entry, UserRequest))| {
-            let mut own = Vec::from_iter(
-                self.created.iter().filter(|it| it.request == index).map(|it| it.exists.flatten()),
-            );
-            own.extend(std::iter::repeat_n(None, self.nameless.get(&index).copied().unwrap_or(0)));
-            let lost = own.iter().filter(|it| **it == Some(false)).count();
-            let is_known = lost > 0 || !own.contains(&None);
-            (!own.is_empty()).then(|| Loss {
-                is_request: true,
-                allowed: Some(0),
-                place: title(&request.request),
-                written: own.len(),
-                lost: is_known.then_some(lost),
-            })
+        self.titled().filter_map(|(title, it)| it.things.loss(title)).collect()
+    }
+
+    /// The title of a request that succeeds, but without its usual content.
+    pub(super) fn hollow(&self) -> Option<String> {
+        self.titled().find(|(_, it)| it.is_hollow).map(|(title, _)| title)
+    }
+
+    /// The signs that writes are damaged, although they are still there.
+    pub(super) fn doubts(&self) -> Vec<String> {
+        let of_request = |(title, seen): (String, &Seen)| {
+            let fallen = seen.tallies.fallen().map(|name| {
+                format!(
+                    "`{title}` counts the writes in {name}, and that number has fallen and has not caught up"
+                )
+            });
+            seen.things.doubts(&title).into_iter().chain(fallen)
         };
-        self.requests.iter().enumerate().filter_map(of_request).collect()
+        self.titled().flat_map(of_request).collect()
     }
 
     fn send(&mut self, index: usize, request: &UserRequest, purpose: Purpose, step: &mut Step<'_>) {

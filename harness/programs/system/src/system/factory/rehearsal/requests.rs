@@ -386,6 +386,10 @@ impl Rehearsal<'_, '_> {
                 (request_title(&request.request), quoted(answer) + &self.stage.explain(since));
             self.broken = Some(format!("without any fault, `{title}` gets {text}"));
         }
+        if request.then.is_none() {
+            let values = if answers[0].status < 300 { count_values(&answers[0].body) } else { 0 };
+            visit.values = Some(visit.values.map_or(values, |it| it.min(values)));
+        }
         visit.is_direct &= answers.iter().all(|it| !is_redirect(it.status));
         // Such a status asks the client to send the same request elsewhere.
         if visit.written.is_some() && matches!(answers[0].status, 301 | 307 | 308) {

@@ -5,6 +5,7 @@ use std::collections::BTreeSet;
 use stormglass_core::finding::Sign;
 use stormglass_core::time::Duration;
 use stormglass_files::programs::rehearsed::{Rehearsed, Suite};
+use stormglass_linux::Exit;
 use stormglass_plan::problem::Problem;
 use stormglass_plan::secrets::checksum;
 
@@ -26,7 +27,7 @@ pub(super) fn rehearse(stage: &mut Stage<'_>, rehearsed: &mut Rehearsed) -> Resu
     if !first.has_passed() {
         let how = first
             .exit
-            .filter(|_| first.failed_tests().next().is_none())
+            .filter(|it| *it != Exit::Status(0) && first.failed_tests().next().is_none())
             .map_or("fails".to_owned(), |it| it.to_string());
         let (member, lines) = (stage.member.clone(), first.complaints().join("\n  "));
         let error = errors_of(&first, stage.state(), &member).into_iter().rfind(|it| it.failure().is_some());

@@ -37,7 +37,7 @@ impl HostDriver {
                 self.has_answered |= (packet.has_data() || packet.is_acknowledgement())
                     && member.layout.host_at(to).is_some_and(|host| host.node().is_none());
                 self.has_asked |= packet.has_data() || packet.opener().is_some();
-send(to, packet, member, cx);
+                send(to, packet, member, cx);
             }
             _ if self.has_failed || self.shell.as_mut().is_some_and(|shell| shell.takes(&notice)) => {}
             Notice::Stack(stack) => self.log.stack = Some(stack),
@@ -101,19 +101,23 @@ send(to, packet, member, cx);
             )))),
             Notice::Synced(is_durable) => out.push(ProcessEvent::Synced(is_durable)),
             Notice::Refused(call) => {
-note_obstacle(Lack::Call(call.clone()), member, cx);
-cx.emit(Event::Refused(call));
-}
-Notice::UnknownName(name) => {
-note_obstacle(Lack::Host(name.clone()), member, cx);
-cx.emit(Event::UnknownName(name));
-}
-Notice::StillUnknown(name) => note_obstacle(Lack::Host(name), member, cx),
+                note_obstacle(Lack::Call(call.clone()), member, cx);
+                cx.emit(Event::Refused(call));
+            }
+            Notice::UnknownName(name) => {
+                note_obstacle(Lack::Host(name.clone()), member, cx);
+                cx.emit(Event::UnknownName(name));
+            }
+            Notice::StillUnknown(name) => note_obstacle(Lack::Host(name), member, cx),
             Notice::Unreached(address) if is_of_container(&address, cx) => {}
             Notice::Unreached(address) => {
-note_obstacle(Lack::Host(address.clone()), member, cx);
-cx.emit(Event::Unreached(address));
-}
+                note_obstacle(Lack::Host(address.clone()), member, cx);
+                cx.emit(Event::Unreached(address));
+            }
+            Notice::SyncedLayer(folder) if is_rehearsing(member) => {
+                ClusterState::stack(cx).lacks.insert((member.address, Lack::Volume(folder)));
+            }
+            Notice::SyncedLayer(_) => {}
             Notice::SyncedMemory(folder) => cx.emit(Event::SyncedMemory(folder)),
             Notice::SyncedShared(folder) => cx.emit(Event::Note(Sign::Volume.note(&folder, format!(
                 "a program has synced a file in {folder}, which several nodes share; no fault reaches it, so its durability is not tested"
@@ -165,14 +169,16 @@ cx.emit(Event::Unreached(address));
 
 /// Tells the rehearsal of a stack what a service has lacked while it served users or tests.
 fn note_obstacle(lack: Lack, member: &Member, cx: &mut Cx<'_>) {
-    if member.settings.stack.as_ref().is_some_and(|it| it.rehearsed.is_none())
-        && !member.is_suite(member.address)
-    {
+    if is_rehearsing(member) && !member.is_suite(member.address) {
         let state = ClusterState::stack(cx);
         if state.serves_users(member.address, &|host| host.client().is_some() || member.is_suite(host)) {
             state.lacks.insert((member.address, lack));
         }
     }
+}
+
+fn is_rehearsing(member: &Member) -> bool {
+    member.settings.stack.as_ref().is_some_and(|it| it.rehearsed.is_none())
 }
 
 /// Whether a container has this address while it runs, or has had it.

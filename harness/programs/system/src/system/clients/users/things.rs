@@ -1,0 +1,127 @@
+//! What the requests of the users have created, and whether it is still there after the recovery.
+
+use stormglass_explore::resilience::Loss;
+use stormglass_files::programs::UserRequest;
+use stormglass_files::programs::rehearsed::Visit;
+
+use super::HttpAnswer;
+use super::comparing::{self, Fields, Versions};
+use super::requests::{count_values, filled, repeats, unique_values};
+
+/// At most this many things of each request are read again: the first half of them, and the last.
+const MOST_READ_BACK: usize = 200;
+
+/// The acknowledged writes of one request, in their order.
+#[derive(Clone, Default)]
+pub(super) struct Things {
+    all: Vec<Thing>,
+    /// How many acknowledgements have lacked the value by which `then` finds the thing.
+    nameless: usize,
+}
+
+#[derive(Clone)]
+struct Thing {
+    read: UserRequest,
+    /// A value of its request that a read must repeat.
+    echo: Option<String>,
+    versions: Versions,
+    /// After the recovery: whether it exists, if the answer says so.
+    exists: Option<Option<bool>>,
+    /// Whether a later thing has got its name.
+    is_replaced: bool,
+}
+
+impl Things {
+    /// Adds what the request with this number has created, and returns its index.
+    pub(super) fn add(
+        &mut self,
+        (request, number): (&UserRequest, u64),
+        read: UserRequest,
+        visit: &Visit,
+    ) -> usize {
+        // If it has the name of an earlier thing, a counter has begun again, and that thing is lost.
+        if self.all.iter().any(|it| it.read.request != read.request) {
+            let same = self.all.iter_mut().filter(|it| it.read.request == read.request);
+            same.for_each(|it| (it.exists, it.is_replaced) = (Some(Some(false)), true));
+        }
+        let echo = visit.echo.and_then(|index| unique_values(request, number).into_iter().nth(index));
+        let versions =
+            Versions { sent: Fields::of(filled(&request.body, number).as_bytes()), ..Versions::default() };
+        self.all.push(Thing { read, echo, versions, exists: None, is_replaced: false });
+        self.all.len() - 1
+    }
+
+    pub(super) const fn add_nameless(&mut self) {
+        self.nameless += 1;
+    }
+
+    pub(super) const fn is_empty(&self) -> bool {
+        self.all.is_empty()
+    }
+
+    pub(super) fn note_first_read(&mut self, index: usize, body: &[u8]) {
+        self.all[index].versions.first = Fields::of(body);
+    }
+
+    pub(super) fn note_last_read(&mut self, index: usize, answer: Option<&HttpAnswer>, visit: &Visit) {
+        // Some requests always use one name, and each of them replaces the values of the last.
+        let has_names = self.all.iter().any(|it| it.read.request != self.all[0].read.request);
+        let (thing, usual) = (&mut self.all[index], visit.values.unwrap_or(0));
+        let answer = answer.filter(|it| matches!(it.status, 200..300 | 404 | 410));
+        let found = answer.filter(|it| it.status < 300).map(|it| &it.body[..]);
+        thing.versions.last = found.filter(|_| has_names).map(Fields::of).unwrap_or_default();
+        let is_whole = |body: &[u8]| {
+            (usual == 0 || count_values(body) * 2 > usual)
+                && thing.echo.as_ref().is_none_or(|it| repeats(body, it))
+                && !thing.versions.is_emptied()
+        };
+        thing.exists = Some(answer.map(|_| found.is_some_and(is_whole)));
+    }
+
+    /// The next thing to read, with its index. No request may be open.
+    pub(super) fn unread(&mut self) -> Option<(usize, UserRequest)> {
+        if self.all.len() > MOST_READ_BACK {
+            self.all.drain(MOST_READ_BACK / 2..self.all.len() - MOST_READ_BACK / 2);
+        }
+        self.all.iter().position(|it| it.exists.is_none()).map(|index| (index, self.all[index].read.clone()))
+    }
+
+    fn versions(&self) -> Vec<&Versions> {
+        self.all.iter().map(|it| &it.versions).collect()
+    }
+
+    /// The things from which a second read could get more than the first one has.
+    fn misses(&self) -> Vec<usize> {
+        let stuck = comparing::stuck_field(&self.versions()).map_or(usize::MAX, |(index, _)| index);
+        let may_change = |&index: &usize| {
+            !self.all[index].is_replaced && (self.all[index].exists != Some(Some(true)) || index >= stuck)
+        };
+        (0..self.all.len()).filter(may_change).collect()
+    }
+
+    pub(super) fn has_misses(&self) -> bool {
+        !self.misses().is_empty()
+    }
+
+    pub(super) fn forget_misses(&mut self) {
+        self.misses().into_iter().for_each(|index| self.all[index].exists = None);
+    }
+
+    pub(super) fn loss(&self, title: String) -> Option<Loss> {
+        let lost = self.all.iter().filter(|it| it.exists == Some(Some(false))).count();
+        let is_known =
+            lost > 0 || self.nameless == 0 && self.all.iter().all(|it| it.exists.flatten().is_some());
+        let written = self.all.len() + self.nameless;
+        (written > 0).then_some(Loss {
+            is_request: true,
+            allowed: Some(0),
+            place: title,
+            written,
+            lost: is_known.then_some(lost),
+        })
+    }
+
+    pub(super) fn doubts(&self, title: &str) -> Vec<String> {
+        comparing::doubts(title, &self.versions())
+    }
+}
