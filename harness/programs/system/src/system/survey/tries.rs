@@ -46,13 +46,15 @@ pub(super) fn all(calm: &Observed, driver: Driver, window: &Range<Time>) -> Vec<
             classes.entry(key).or_default().push(call);
         }
     }
+    let rehearsed = member.settings.stack.as_ref().and_then(|it| it.rehearsed.as_ref());
+    let reads_back = rehearsed.is_some_and(|it| it.requests.iter().any(|it| it.reads_back));
     let mut tries = Vec::new();
     for calls in classes.values() {
         for (point, index) in (0..).zip(points(calls.len(), driver)) {
             let call = calls[index];
             let is_awaited =
                 all.iter().any(|it| it.callee == call.caller && it.is_http() && it.is_open_at(call.began));
-            for recipe in recipes(call, driver, is_driver(calm, call.caller), is_awaited) {
+            for recipe in recipes(call, (driver, reads_back), is_driver(calm, call.caller), is_awaited) {
                 let mut setting = recipe.setting(call, driver, calm);
                 setting.recover.tests_again = driver == Driver::Suite && point == 0;
                 // Otherwise the next request of the suite would get an honest error, which hides the result of this one.
@@ -90,8 +92,13 @@ fn is_driver(calm: &Observed, host: stormglass_core::id::Address) -> bool {
     calm.member.group_of(host).is_none_or(|group| group.is_spared)
 }
 
-/// Users assert nothing, so they get only the faults for which a check needs no assertion.
-fn recipes(call: &Call, driver: Driver, is_of_driver: bool, is_awaited: bool) -> Vec<Recipe> {
+/// Users assert only that their writes can be read back, so they get fewer faults.
+fn recipes(
+    call: &Call,
+    (driver, reads_back): (Driver, bool),
+    is_of_driver: bool,
+    is_awaited: bool,
+) -> Vec<Recipe> {
     let (asserts, is_long) =
         (!matches!(driver, Driver::Users(_)), call.executed.is_some_and(|at| at.since(call.began) >= LONG));
     let (is_inner, is_write, is_http) = (!is_of_driver, call.is_write(), call.is_http());
@@ -102,7 +109,7 @@ fn recipes(call: &Call, driver: Driver, is_of_driver: bool, is_awaited: bool) ->
             Recipe::ResetAnswer,
             is_inner && (is_final || call.name.is_empty()) && (asserts || is_http || call.is_accumulating()),
         ),
-        (Recipe::ResetRequest, is_inner && asserts),
+        (Recipe::ResetRequest, is_inner && (asserts || reads_back && is_final)),
         (Recipe::Refuse, is_inner && asserts && is_awaited && (is_final || call.name.is_empty())),
         (Recipe::KillCaller, is_inner && asserts && is_write && (is_http || call.name == "COMMIT")),
         (Recipe::PowerOffCallee, is_inner && is_long && !call.name.is_empty()),

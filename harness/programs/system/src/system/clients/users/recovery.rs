@@ -257,7 +257,7 @@ impl Recovery {
                     .iter()
                     .find(|it| it.kind().as_deref() == Some(kind))
                     .map_or("one kind of call".to_owned(), |it| format!("`{}`", it.class()));
-                return findings.undecided(check::RECOVERS, format!("`{service}` has sent {name} to port {port} all the time before the fault, and no longer does; it still polls {waited} later, so test with a suite whether its work gets done"));
+                return findings.undecided(check::RECOVERS, format!("`{service}` has sent {name} to port {port} all the time before the fault, and no longer does; it still makes other calls {waited} later, so test with a suite whether its work gets done"));
             }
             (Trouble::Hollow(title), _) => {
                 return findings.undecided(check::RECOVERS, format!("`{title}` succeeds, but its answer has lost most of the values that it had in the rehearsal; if that content can rightly vanish, accept it"));
