@@ -43,7 +43,10 @@ fn redis_with_sentinel_loses_acknowledged_writes_only_in_a_partition() {
     let folder = tempdir().unwrap();
     let report = run(&folder, DEBIAN, "replay programs/redis-sentinel --seed 0", 1);
     assert!(report.contains("linearizable") && report.contains("had been overwritten"), "{report}");
-    run(&folder, DEBIAN, "run programs/redis-sentinel --seeds 1..3 --set fault=[] --set expect=ok", 0);
+    // Its workload has no reads, which is the only doubt.
+    let calm =
+        run(&folder, DEBIAN, "run programs/redis-sentinel --seeds 1..3 --set fault=[] --set expect=ok", 3);
+    assert!(calm.matches(" undecided ").count() == 1 && calm.contains("has no reads"), "{calm}");
 }
 
 /// This is issue 14370 of etcd, which version 3.4.21 has fixed.

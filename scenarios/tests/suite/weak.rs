@@ -39,20 +39,17 @@ fn an_outage_that_ends_within_the_rto_and_a_workload_without_writes_get_warnings
 #[test]
 #[cfg(all(target_os = "linux", target_arch = "x86_64"))]
 #[ignore = "runs many real processes: just servers-test"]
-fn a_program_that_keeps_failing_one_key_or_is_never_read_gets_a_warning() {
+fn a_program_that_keeps_failing_one_key_or_is_never_read_does_not_pass() {
     let folder = tempdir().unwrap();
     run(&folder, "new programs/mine", 0);
     let line = "run programs/mine --seeds 1 --no-shrink";
-    assert!(
-        run(&folder, "replay programs/mine --seed 0 --set workload.kv.mix.read=0", 0)
-            .contains("has no reads")
-    );
+    assert!(run(&folder, &format!("{line} --set workload.kv.mix.read=0"), 3).contains("has no reads"));
     let file = folder.path().join("scenarios/programs/mine.toml");
     let broken = std::fs::read_to_string(&file)
         .unwrap()
         .replace("        with lock, open", "        assert key != '1'\n        with lock, open");
     std::fs::write(file, broken).unwrap();
-    assert!(run(&folder, line, 0).contains("operations after the faults failed"));
+    assert!(run(&folder, "run programs/mine --no-shrink", 1).contains("an error that no fault explains"));
     run(&folder, &format!("{line} --set params.recovers-within=1s"), 1);
 }
 
@@ -134,14 +131,14 @@ for op in map(json.loads, sys.stdin):
 
     #[test]
     #[ignore = "runs many real processes: just servers-test"]
-    fn a_node_that_never_listens_gets_a_warning() {
-        for (listeners, warnings) in [(0, 2), (1, 1), (2, 0)] {
+    fn a_node_that_never_listens_beside_one_that_does_is_a_doubt() {
+        for (listeners, code) in [(0, 0), (1, 3), (2, 0)] {
             let folder = with_scenario(&format!(
                 "{QUEUE}\nclient.wait = '0s'\n[program.db]\nnodes = 2\ncommand = ['/usr/bin/python3', '-BS', '-c',
                 'import socket, time; s = {{index}} < {listeners} and socket.create_server((\"\", 80)); time.sleep(99)']"
             ));
-            let text = run(&folder, "run a.toml --set client.env.DELAY='3'", 0);
-            assert_eq!(text.matches("has never listened").count(), warnings, "{text}");
+            let text = run(&folder, "run a.toml --set client.env.DELAY='3'", code);
+            assert_eq!(text.contains("has never listened"), code == 3, "{text}");
         }
     }
 }

@@ -16,7 +16,7 @@ fn stacks() -> TempDir {
     for file in fs::read_dir(INPUTS).unwrap().map(Result::unwrap) {
         fs::copy(file.path(), folder.path().join(file.file_name())).unwrap();
     }
-    let tools = env::var("STORMGLASS_PACKAGES").unwrap() + "/conda/redis-server=8.8.0/files/usr/local/bin";
+    let tools = env::var("STORMGLASS_TOOLS").unwrap() + "/servers/usr/bin";
     let redis = Layer::new()
         .programs(&[&format!("{tools}/redis-server"), &format!("{tools}/redis-cli")])
         .file("data/empty", "");

@@ -199,7 +199,7 @@ fn no_sabotaged_stack_passes_in_any_mode() {
         |folder| outcome(folder, "run shop.yaml --set seeds=2 --seeds 2 --no-shrink"),
         |folder| {
             _ = std::fs::remove_dir_all(folder.path().join("night"));
-            run(folder, "fleet run shop.yaml --set seeds=2 --out night", 0);
+            run(folder, "fleet run shop.yaml --out night", 0);
             outcome(folder, "fleet report night --no-shrink")
         },
         |folder| outcome(folder, "hunt shop.yaml --for 1ms"),

@@ -103,7 +103,7 @@ fn the_printed_entry_accepts_one_failure_in_a_compose_file() {
     });
     let known = format!("{COMPOSE}  known:\n{}", String::from_iter(entries));
     write(&folder, "compose.yaml", &known);
-    assert!(run(&folder, line, 0).contains("OCCURRED"), "{known}");
+    assert!(run(&folder, line, 0).contains(" accepted "), "{known}");
     write(&folder, "compose.yaml", &known.replace("^front", "^store"));
     run(&folder, line, 1);
     for (right, wrong, message) in [

@@ -120,7 +120,7 @@ fn a_good_status_does_not_hide_damaged_data() {
         ("rates", "", 3, "`GET /rates` succeeds, but its answer has lost"),
     ] {
         edit(&folder, "bookings.yaml", "correct]", &format!("{bug}]"));
-        shows(&folder, &format!("{line} {options}"), code, phrase);
+        shows(&folder, format!("{line} {options}").trim_end(), code, phrase);
     }
     edit(&folder, "bookings.yaml", "correct]", "no-volume]");
     edit(&folder, "edited.yaml", r#", then: "GET /bookings/{/id}""#, "");

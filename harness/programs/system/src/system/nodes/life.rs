@@ -142,7 +142,7 @@ impl ProgramNode {
         }
         for dropped in self.host.machine_mut().map(containers::take_dropped_requests).unwrap_or_default() {
             let Unanswered { line: request, age, is_usual, is_abandoned, .. } = dropped;
-            if self.serves_only_services(cx) {
+            if self.serves_only_services(age, cx) {
                 let (name, request) = (self.group().name, without_numbers(&request));
                 cx.emit(Event::Note(Sign::UncleanStop.note(name, format!("when it stopped, `{name}` dropped `{request}`; no user waited for it, but its caller must send it again"))));
             } else {

@@ -3,10 +3,12 @@
 use std::net::IpAddr;
 
 use stormglass_core::id::Address;
+use stormglass_core::time::{Duration, Time};
 use stormglass_linux::dialled;
 use stormglass_linux::net::Packet;
 
 use super::ProgramNode;
+use crate::system::host::calls::{Call, Ending};
 use crate::system::host::cluster_state::ClusterState;
 use crate::system::host::context::Cx;
 
@@ -41,11 +43,24 @@ impl ProgramNode {
         }
     }
 
-    /// Whether only other services of a stack, which may try again, have waited for the requests that it drops.
-    pub(super) fn serves_only_services(&self, cx: &mut Cx<'_>) -> bool {
+    /// Whether only other services of a stack, which may try again, have waited for a request of this age that it drops.
+    pub(super) fn serves_only_services(&self, age: Duration, cx: &mut Cx<'_>) -> bool {
+        if self.member.settings.stack.is_none() {
+            return false;
+        }
         let is_user = |host| self.member.group_of(host).is_none_or(|group| group.is_spared);
-        self.member.settings.stack.is_some()
-            && !ClusterState::stack(cx).serves_users(self.member.address, &is_user)
+        let (host, read) =
+            (self.member.address, Time::ZERO + cx.elapsed().since(Time::ZERO).saturating_sub(age));
+        let state = ClusterState::stack(cx);
+        // A program may close the connection some time before it exits.
+        let is_dropped = |call: &&Call| {
+            call.callee == host
+                && is_user(call.caller)
+                && call.is_open_at(read)
+                && call.executed.is_none()
+                && call.ending != Ending::Abandoned
+        };
+        !state.serves_users(host, &is_user) && !state.wiretap.calls_since(Time::ZERO).iter().any(is_dropped)
     }
 
     pub(super) fn end_step(&mut self, cx: &mut Cx<'_>) {
