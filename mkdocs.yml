@@ -98,6 +98,7 @@ nav:
           - reference/comparing.md
           - reference/downtime.md
       - Failures:
+          - reference/findings.md
           - reference/failures.md
           - reference/inspection.md
           - reference/pages.md

@@ -95,7 +95,7 @@ fn a_monitor_remembers_across_crashes_but_not_across_runs() {
         let mut sim = Sim::new();
         sim.nodes(2, async |cx| {
             cx.emit(Booted);
-            std::future::pending().await;
+            std::future::pending::<()>().await;
         });
         let mut seen = std::collections::BTreeSet::new();
         sim.monitor("boots-once", move |node, Booted| assert!(seen.insert(node), "{node} booted again"));
@@ -112,7 +112,7 @@ fn a_monitor_for_another_type_fails() {
     let mut sim = Sim::new();
     sim.node(async |cx| {
         cx.emit(1_u32);
-        std::future::pending().await;
+        std::future::pending::<()>().await;
     });
     sim.monitor("small", |_, number: &u64| assert_eq!(*number, 0));
     assert_contains(&failure(sim), &["`small` checked nothing", "`u64`"]);

@@ -84,7 +84,7 @@ fn a_key_that_expires_too_early_by_a_std_clock_is_noticed() {
     let before = SystemTime::now();
     real.node(async move |_| {
         assert!(SystemTime::now() >= before);
-        pending().await;
+        pending::<()>().await;
     });
     real.run();
 }
