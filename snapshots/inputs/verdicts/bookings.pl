@@ -3,14 +3,16 @@ BEGIN { require '/app/http.pl' }
 my ($bug) = @ARGV;
 my $log = $bug eq 'no-volume' ? '/bookings' : '/data/bookings';
 my $old = () = grep /\.$/, lines $log;
-my ($forgotten, %is_cancelled) = $bug =~ /^(number|total)$/ ? $old : 0;
+my $forgotten = $bug =~ /^(number|total)$/ ? $old : 0;
+my (%is_cancelled, %reads, @recent);
 
 serve {
     my ($request, $body) = @_;
     my $count = () = grep /\.$/, lines $log;
     if ($request eq 'POST /bookings') {
         save $log, "\n" . ($count + 1 - ($bug eq 'number' && $forgotten)) . '.';
-        return 201, '{"id":' . ($count + 1) . '}';
+        push @recent, time;
+        return 201, '{"id":' . ($bug eq 'canned' ? 1 : $count + 1) . '}';
     }
     if ($request =~ m{^(POST|GET) /cancellations/(\d+)}) {
         my ($method, $id) = ($1, $2);
@@ -19,13 +21,15 @@ serve {
         return 201;
     }
     return 200, $bug eq 'rates' && $old ? '[]' : '[1,2]' if $request eq 'GET /rates';
-    return 200, '{"total":' . ($count - ($bug eq 'total' && $forgotten)) . '}' if $request eq 'GET /bookings';
+    @recent = grep { $_ > time - 5 } @recent;
+    return 200, '{"recent":' . @recent . ',"total":' . ($count - ($bug eq 'total' && $forgotten) + ($bug eq 'double' && $old)) . '}' if $request eq 'GET /bookings';
 
     my ($id) = $request =~ /(\d+)/;
     return 404 if !$id || $id > $count || $bug eq 'segment' && $id > 45 && $id <= $old;
     my ($number, $is_old) = ((grep /\.$/, lines $log)[$id - 1] + 0, $id <= $old);
-    my $note = $bug eq 'note' && $is_old ? '' : 'window';
+    my $note = $bug eq 'note' && $is_old || $bug eq 'unstored' ? '' : 'window';
     my $price = $bug eq 'price' && $is_old ? 1200 : 12;
-    my $status = $id == $count || $bug eq 'job' && $id == $old ? 'pending' : 'confirmed';
+    my $is_stuck = $bug eq 'job' && $id == $old || $bug eq 'worker' && $id > 20;
+    my $status = !$reads{$id}++ && !$is_old || $is_stuck ? 'pending' : $id % 7 ? 'confirmed' : 'failed';
     return 200, qq({"id":$id,"number":$number,"note":"$note","price":$price,"status":"$status"});
 };

@@ -15,6 +15,6 @@ volumes:
   data:
 x-stormglass:
   requests:
-    - { request: POST /bookings, body: { note: window, price: 12 }, then: "GET /bookings/{/id}" }
+    - { request: POST /bookings, body: { guest: "guest {n}", note: window, price: 12 }, then: "GET /bookings/{/id}" }
     - GET /bookings
     - GET /rates

@@ -114,9 +114,13 @@ fn a_good_status_does_not_hide_damaged_data() {
         ("segment", "--set stack.interval=20ms", 1, "acknowledged writes of `POST /bookings` are lost"),
         ("cancel", "--test tests", 1, "loses power after it has answered"),
         ("price", "", 3, "`price` of something that `POST /bookings` has created"),
-        ("number", "", 3, "have the same number in `number`"),
-        ("job", "", 3, "keeps its first value in `status`"),
-        ("total", "", 3, "`GET /bookings` counts the writes in `total`"),
+        ("number", "", 3, "now repeats a number"),
+        ("job", "", 3, "keeps its first value"),
+        ("worker", "", 3, "keeps its first value"),
+        ("unstored", "", 3, "is empty, although the request has filled it"),
+        ("canned", "", 3, "gets the same id"),
+        ("total", "", 3, "`total` has followed the writes, and has fallen"),
+        ("double", "", 3, "`total` has followed the writes, and has jumped"),
         ("rates", "", 3, "`GET /rates` succeeds, but its answer has lost"),
     ] {
         edit(&folder, "bookings.yaml", "correct]", &format!("{bug}]"));

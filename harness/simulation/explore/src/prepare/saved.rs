@@ -2,7 +2,6 @@
 
 use std::sync::Arc;
 
-use stormglass_files::variables;
 use stormglass_files::{Diagnostics, Source};
 use stormglass_plan::plan::Plan;
 use stormglass_plan::problem::Problem;
@@ -51,7 +50,11 @@ impl Saved {
             #[cfg(feature = "command")]
             logs: None,
         };
-        let (seed, expect, defaulted) = (plan.seed, plan.expect.clone(), variables::defaulted(&plan.params));
+        #[cfg(feature = "costly")]
+        let defaulted = stormglass_files::variables::defaulted(&plan.params);
+        #[cfg(not(feature = "costly"))]
+        let defaulted = Vec::new();
+        let (seed, expect) = (plan.seed, plan.expect.clone());
         let prepared = Case { warnings, ..Case::new(setup, system, PlanSource::Plan(Arc::new(plan))) };
         let correct_version = prepared.draw(&prepared.source, seed)?.correct_version()?.map(|correct| Case {
             system: correct.system,

@@ -13,6 +13,7 @@ mod objectives;
 mod recovery;
 mod requests;
 mod suite;
+mod tallies;
 mod things;
 mod traffic;
 mod visits;

@@ -1,5 +1,6 @@
 //! One request from a host to another one, with its answer.
 
+use serde_json::Value;
 use stormglass_core::id::Address;
 use stormglass_core::time::Time;
 use stormglass_plan::requests;
@@ -180,11 +181,27 @@ pub(crate) fn find(bytes: &[u8], part: &[u8]) -> Option<usize> {
 pub(crate) fn error_of_answer(status: u16, body: &[u8]) -> Option<String> {
     match status {
         400.. => Some(status.to_string()),
-        _ => names_error(&body[..body.len().min(2_048)]).then(|| format!("{status} with an error")),
+        _ => {
+            let in_text = |_| names_error(&body[..body.len().min(2_048)]);
+            serde_json::from_slice(body)
+                .map_or_else(in_text, |it| is_error(&it))
+                .then(|| format!("{status} with an error"))
+        }
     }
 }
 
-/// GraphQL and many other interfaces report errors with the status 200.
+/// GraphQL and many other interfaces report errors with the status 200. The items of a list, and the state of a thing with an id, are only data.
+fn is_error(answer: &Value) -> bool {
+    let Value::Object(fields) = answer else { return false };
+    fields.iter().any(|(key, value)| match value {
+        Value::Object(_) if !key.to_ascii_lowercase().starts_with("error") => is_error(value),
+        Value::Array(_) if !key.to_ascii_lowercase().starts_with("error") => false,
+        Value::String(_) if fields.contains_key("id") && key != "error" => false,
+        _ => names_error(format!("{}:{value}", Value::from(&key[..])).as_bytes()),
+    })
+}
+
+/// The same for the beginning of an answer, or for one of its fields.
 fn names_error(body: &[u8]) -> bool {
     let text = String::from_utf8_lossy(body).to_ascii_lowercase().replace([' ', '\n'], "");
     let has_value = |key: &str| {
@@ -232,6 +249,14 @@ mod tests {
             (&get[..], &b"HTTP/1.1 503 No\r\n\r\n"[..], Some("503")),
             (get, b"HTTP/1.1 404 No\r\n\r\n", None),
             (get, &ok(r#"{"data": null, "errors": [{"message": "x"}]}"#), Some("200 with an error")),
+            (
+                get,
+                &ok(
+                    r#"{"items": [{"status": "failed", "error": "x"}], "last": {"id": 1, "status": "failed"}}"#,
+                ),
+                None,
+            ),
+            (get, &ok(r#"{"meta": {"status": "failed"}}"#), Some("200 with an error")),
             (get, &ok(r#"{"data": 1, "error": null, "errors": []}"#), None),
             (b"*1\r\n$3\r\nGET\r\n", b"-LOADING wait\r\n", Some("error: LOADING wait")),
             (b"*1\r\n$3\r\nGET\r\n", b"$-1\r\n", None),

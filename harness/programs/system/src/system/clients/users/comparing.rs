@@ -8,7 +8,7 @@ use crate::system::output::text::excerpt;
 /// Longer answers are not compared.
 const LONGEST: usize = 64 << 10;
 /// A number counts as a counter if it has risen as one in this many answers.
-const SAMPLES: usize = 3;
+pub(super) const SAMPLES: usize = 3;
 /// A larger number may be a time.
 const LARGEST_COUNT: u64 = 1_000_000_000;
 
@@ -22,22 +22,6 @@ pub(super) struct Versions {
     pub(super) sent: Fields,
     pub(super) first: Fields,
     pub(super) last: Fields,
-}
-
-/// The numbers in the answers to one request that count what users have created.
-#[derive(Clone, Default)]
-pub(super) struct Tallies {
-    answers: usize,
-    written: u64,
-    counters: SortedMap<String, Counter>,
-}
-
-#[derive(Clone, Copy)]
-struct Counter {
-    /// By how much it has exceeded the number of acknowledged writes at first.
-    lead: i128,
-    last: u64,
-    has_fallen: bool,
 }
 
 impl Fields {
@@ -59,7 +43,7 @@ impl Fields {
         }
     }
 
-    fn counts(&self) -> impl Iterator<Item = (&String, u64)> {
+    pub(super) fn counts(&self) -> impl Iterator<Item = (&String, u64)> {
         self.0
             .iter()
             .filter_map(|(pointer, it)| Some((pointer, it.as_u64().filter(|&it| it < LARGEST_COUNT)?)))
@@ -80,6 +64,28 @@ impl Versions {
         })
     }
 
+    /// A field that the request has filled, and that is empty in both reads.
+    fn unstored(&self) -> Option<&String> {
+        let was_sent = |pointer: &str| {
+            self.sent.0.iter().any(|(own, it)| key(own) == key(pointer) && !is_empty(Some(it)))
+        };
+        let is_stored =
+            |name: &str| self.last.0.iter().any(|(own, it)| key(own) == name && !is_empty(Some(it)));
+        let empty = self
+            .last
+            .0
+            .iter()
+            .filter(|(pointer, it)| is_empty(Some(it)) && self.first.0.get(*pointer) == Some(it));
+        empty.map(|(pointer, _)| pointer).find(|it| was_sent(it) && !is_stored(key(it)))
+    }
+
+    /// The fields that differ between its two reads.
+    fn moved(&self) -> Vec<&String> {
+        let differs =
+            |(pointer, it): &(&String, &Value)| self.last.0.get(*pointer).is_some_and(|last| last != *it);
+        self.first.0.iter().filter(differs).map(|(pointer, _)| pointer).collect()
+    }
+
     /// Whether a value that was written has vanished.
     pub(super) fn is_emptied(&self) -> bool {
         self.changes().any(|(_, last)| is_empty(last))
@@ -88,20 +94,63 @@ impl Versions {
 
 /// The reasons to doubt the things that one request has created, which are in the order of their ages.
 pub(super) fn doubts(title: &str, things: &[&Versions]) -> Vec<String> {
-    let changed = things.iter().find_map(|it| it.changes().find(|(_, last)| !is_empty(*last)));
-    let changed = changed.map(|(pointer, _)| {
-        format!(
-            "{} of something that `{title}` has created no longer has the value that was written",
-            name(pointer)
-        )
-    });
-    let repeated = repeated_number(things).map(|pointer| {
-        format!("two things that `{title}` has created have the same number in {}, which has counted them at first", name(pointer))
-    });
-    let stuck = stuck_field(things).map(|(_, pointer)| {
-        format!("something that `{title}` has created keeps its first value in {}, although later ones have left it; its job may be lost", name(pointer))
-    });
-    [changed, repeated, stuck].into_iter().flatten().collect()
+    let changed = things.iter().find_map(|it| it.changes().find(|(_, last)| !is_empty(*last))).map(|it| it.0);
+    let signs = [
+        (things.iter().find_map(|it| it.unstored()), "is empty, although the request has filled it"),
+        (changed, "no longer has the value that was written"),
+        (
+            changed_code(things).filter(|it| Some(*it) != changed),
+            "has changed, although later things keep theirs",
+        ),
+        (repeated_number(things), "has counted at first, and now repeats a number"),
+        (
+            stuck_field(things).map(|it| it.1),
+            "keeps its first value, although other things have left it; its job may be lost",
+        ),
+        (
+            failing_field(things),
+            "reports a failure for all the latest things, and for none of the first ones",
+        ),
+    ];
+    let doubt = |(pointer, what): (Option<&String>, &str)| {
+        Some(format!("{} of something that `{title}` has created {what}", name(pointer?)))
+    };
+    signs.into_iter().filter_map(doubt).collect()
+}
+
+/// A text that is each thing's own and is no time. It has changed in one thing, and not in several later ones that have otherwise changed alike.
+fn changed_code<'t>(things: &[&'t Versions]) -> Option<&'t String> {
+    let moved = Vec::from_iter(things.iter().map(|it| it.moved()));
+    let is_code = |pointer: &String| {
+        let values = Vec::from_iter(things.iter().filter_map(|it| it.last.0.get(pointer)?.as_str()));
+        values.iter().all(|it| !it.contains(':'))
+            && SortedSet::from_iter(&values).len() == values.len()
+            && values.len() > SAMPLES
+    };
+    moved.iter().enumerate().find_map(|(age, own)| {
+        own.iter().copied().find(|pointer| {
+            let rest = Vec::from_iter(own.iter().copied().filter(|it| it != pointer));
+            let later = things
+                .iter()
+                .zip(&moved)
+                .skip(age + 1)
+                .filter(|(it, _)| it.first.0.contains_key(*pointer) && !it.last.0.is_empty());
+            later.filter(|(_, other)| **other == rest).count() >= SAMPLES && is_code(pointer)
+        })
+    })
+}
+
+fn failing_field<'t>(things: &[&'t Versions]) -> Option<&'t String> {
+    let (first, rest) = things.split_first_chunk::<SAMPLES>()?;
+    let latest = rest.last_chunk::<SAMPLES>()?;
+    let has_failed = |thing: &Versions, pointer: &String| {
+        let state =
+            thing.last.0.get(pointer).and_then(Value::as_str).unwrap_or_default().to_ascii_lowercase();
+        state.starts_with("fail") || state.starts_with("error")
+    };
+    latest[0].last.0.keys().find(|pointer| {
+        latest.iter().all(|it| has_failed(it, pointer)) && !first.iter().any(|it| has_failed(it, pointer))
+    })
 }
 
 fn repeated_number<'t>(things: &[&'t Versions]) -> Option<&'t String> {
@@ -113,53 +162,35 @@ fn repeated_number<'t>(things: &[&'t Versions]) -> Option<&'t String> {
     })
 }
 
-/// The first thing that is still in a state which a later one has left, and to which none has moved.
+/// The first thing that is still in a state which another one has left, and to which none has moved.
 pub(super) fn stuck_field<'t>(things: &[&'t Versions]) -> Option<(usize, &'t String)> {
     let moves = |thing: &'t Versions| {
-        let states = thing.first.0.iter().filter(|(_, it)| !it.is_number());
+        // A number, a time or a text such as `2s ago` is no state.
+        let is_state = |it: &Value| {
+            !it.is_number() && !it.as_str().is_some_and(|it| it.contains(|it: char| it.is_ascii_digit()))
+        };
+        let states = thing.first.0.iter().filter(move |(_, it)| is_state(it));
         states.filter_map(|(pointer, from)| {
             Some((pointer, from, thing.last.0.get(pointer).filter(|to| *to != from)?))
         })
     };
     let all =
         Vec::from_iter(things.iter().enumerate().flat_map(|(age, it)| moves(it).map(move |it| (age, it))));
-    let is_left = |pointer: &String, state: &Value, after: usize| {
-        let own = || all.iter().filter(|(_, it)| it.0 == pointer);
-        own().any(|(age, it)| *age > after && it.1 == state) && own().all(|(_, it)| it.2 != state)
+    let keeps = |thing: &Versions, pointer: &String, state: &Value| {
+        thing.first.0.get(pointer) == Some(state) && thing.last.0.get(pointer) == Some(state)
     };
-    things.iter().enumerate().find_map(|(age, thing)| {
-        let mut kept = thing.last.0.iter().filter(|(pointer, it)| thing.first.0.get(*pointer) == Some(it));
+    let is_left = |pointer: &String, state: &Value, first_kept: usize| {
+        let own = || all.iter().filter(|(_, it)| it.0 == pointer);
+        let left = Vec::from_iter(own().filter(|(_, it)| it.1 == state).map(|(age, _)| *age));
+        // A mark that only a few things get, here and there, is no state of all of them.
+        let is_usual = || left.len() > things.iter().filter(|it| keeps(it, pointer, state)).count();
+        left.last().is_some_and(|&last| last < first_kept || is_usual()) && own().all(|(_, it)| it.2 != state)
+    };
+    let mut idle = things.iter().enumerate().filter(|(_, it)| moves(it).next().is_none());
+    idle.find_map(|(age, thing)| {
+        let mut kept = thing.last.0.iter().filter(|(pointer, state)| keeps(thing, pointer, state));
         kept.find(|(pointer, state)| is_left(pointer, state, age)).map(|(pointer, _)| (age, pointer))
     })
-}
-
-impl Tallies {
-    /// Takes an answer, before whose request this many writes were acknowledged.
-    pub(super) fn observe(&mut self, body: &[u8], written: u64) {
-        if self.answers > 0 && self.counters.is_empty() {
-            return;
-        }
-        let (fields, lead) = (Fields::of(body), |count: u64| i128::from(count) - i128::from(written));
-        if self.answers == 0 {
-            let counter = |last| Counter { lead: lead(last), last, has_fallen: false };
-            self.counters =
-                fields.counts().map(|(pointer, count)| (pointer.clone(), counter(count))).collect();
-        }
-        let is_learning = (1..SAMPLES).contains(&self.answers);
-        self.counters.retain(|pointer, counter| {
-            let count = fields.0.get(pointer).and_then(Value::as_u64).unwrap_or(counter.last);
-            let has_risen = count > counter.last && lead(count) == counter.lead;
-            (counter.has_fallen, counter.last) = (counter.has_fallen || count < counter.last, count);
-            has_risen || !is_learning
-        });
-        (self.answers, self.written) = (self.answers + 1, written);
-    }
-
-    /// The name of a counter that has fallen, and has not caught up with the writes.
-    pub(super) fn fallen(&self) -> Option<String> {
-        let is_behind = |it: &Counter| i128::from(it.last) - i128::from(self.written) < it.lead;
-        self.counters.iter().find(|(_, it)| it.has_fallen && is_behind(it)).map(|(pointer, _)| name(pointer))
-    }
 }
 
 fn is_empty(value: Option<&Value>) -> bool {
@@ -170,7 +201,7 @@ fn key(pointer: &str) -> &str {
     pointer.rsplit('/').next().unwrap_or_default()
 }
 
-fn name(pointer: &str) -> String {
+pub(super) fn name(pointer: &str) -> String {
     if pointer.is_empty() {
         "its answer".to_owned()
     } else {
@@ -209,27 +240,26 @@ mod tests {
     }
 
     #[test]
-    fn a_state_is_stuck_if_only_later_things_leave_it() {
+    fn a_state_is_stuck_if_other_things_leave_it_for_good() {
         let [stays, leaves, returns] =
             ["|{'s':'a'}|{'s':'a'}", "|{'s':'a'}|{'s':'b'}", "|{'s':'b'}|{'s':'a'}"];
         let doubts = |texts: &[&str]| judged(texts).1.len();
         assert_eq!(
-            [doubts(&[leaves, stays]), doubts(&[stays, leaves, returns]), doubts(&[stays, leaves])],
+            [doubts(&[stays, stays]), doubts(&[stays, leaves, returns]), doubts(&[leaves, stays])],
             [0, 0, 1]
         );
+        assert_eq!([doubts(&[stays, leaves, stays]), doubts(&[leaves, stays, leaves])], [0, 1]);
     }
 
     #[test]
-    fn a_tally_must_follow_the_writes_before_its_fall_counts() {
-        let fallen = |counts: &[u64]| {
-            let mut tallies = Tallies::default();
-            counts
-                .iter()
-                .zip(1..)
-                .for_each(|(count, written)| tallies.observe(count.to_string().as_bytes(), written));
-            tallies.fallen().is_some()
+    fn a_code_must_stay_unless_it_changes_with_its_thing() {
+        let doubts = |old: &str, new: &str| {
+            let texts = [old.to_owned(), new.replace('N', "1"), new.replace('N', "2"), new.replace('N', "3")];
+            judged(&texts.each_ref().map(String::as_str)).1.len()
         };
-        assert!(fallen(&[5, 6, 7, 0, 1]));
-        assert!(!fallen(&[5, 6, 7, 6, 9]) && !fallen(&[5, 6, 7, 7, 7]) && !fallen(&[3, 6, 9, 0, 3]));
+        let same = "|{'code':'cN','n':0}|{'code':'cN','n':0}";
+        assert_eq!(doubts("|{'code':'a','n':0}|{'code':'b','n':0}", same), 1);
+        assert_eq!(doubts("|{'code':'a','n':0}|{'code':'b','n':1}", same), 0);
+        assert_eq!(doubts("|{'code':'1:01','n':0}|{'code':'1:02','n':0}", same), 0);
     }
 }

@@ -48,8 +48,8 @@ enum Phase {
     /// The users have stopped, and wait for the health checks and for the suite.
     Resting,
     Reading,
-    /// Some things that were created are missing. A worker may still be writing them.
-    CatchingUp,
+    /// Some things that were created are missing or unfinished. A worker may still be writing them, so they are read again at this time.
+    CatchingUp(Time),
     Testing(Attempts),
 }
 
@@ -110,9 +110,11 @@ impl Recovery {
             {
                 let may_catch_up =
                     self.has_recovered && traffic.has_misses() && !self.is_out_of_patience(step);
-                self.phase = if may_catch_up { Phase::CatchingUp } else { Phase::Resting };
+                let again = (step.now + step.now.since(self.calm).max(STABLE))
+                    .min(self.calm + step.rehearsed.patience);
+                self.phase = if may_catch_up { Phase::CatchingUp(again) } else { Phase::Resting };
             }
-            Phase::CatchingUp if self.is_out_of_patience(step) => {
+            Phase::CatchingUp(again) if step.now >= again => {
                 traffic.forget_misses();
                 self.phase = Phase::Reading;
             }
@@ -135,6 +137,12 @@ impl Recovery {
         step.now.since(self.calm) >= step.rehearsed.patience
     }
 
+    fn discourage(&mut self, traffic: &mut Traffic, step: &Step<'_>) {
+        if step.now.since(self.calm) >= DISCOURAGED && !std::mem::replace(&mut self.is_discouraged, true) {
+            traffic.pace = traffic.pace.map(|(every, due)| (every * 4, due));
+        }
+    }
+
     /// Whether the stack works again, or has had its time for that.
     fn has_returned(
         &mut self,
@@ -150,25 +158,30 @@ impl Recovery {
             return true;
         }
         let waited = step.now.since(self.calm);
-        let stranded = state
-            .wiretap
-            .stranded()
-            .find(|call| call.caller != step.member.address && !is_of_suite(call, step));
+        let stranded = state.wiretap.stranded().find(|call| {
+            call.caller != step.member.address && !is_of_suite(call, step) && !is_given_up(call, state)
+        });
         if let Some(call) = stranded.filter(|call| step.now.since(call.began) >= LONGEST_WAIT) {
             report_stranded(call, step, findings);
             self.has_recovered = self.trouble((traffic, markers, visits), step, state).is_none();
             return true;
         }
         let Some(trouble) = self.trouble((traffic, markers, visits), step, state) else {
+            if traffic.lags()
+                && traffic.pace.is_some()
+                && !self.settings.is_calm
+                && !self.is_out_of_patience(step)
+            {
+                self.discourage(traffic, step);
+                return false;
+            }
             traffic.pace.take_if(|_| stranded.is_some());
             if stranded.is_none() {
                 findings.judged(check::RECOVERS, usize::from(visits.len() > 0 || !markers.is_empty()));
             }
             return stranded.is_none();
         };
-        if waited >= DISCOURAGED && !std::mem::replace(&mut self.is_discouraged, true) {
-            traffic.pace = traffic.pace.map(|(every, due)| (every * 4, due));
-        }
+        self.discourage(traffic, step);
         if waited < step.rehearsed.patience + traffic.round() * 2 || stranded.is_some() {
             return false;
         }
@@ -373,7 +386,10 @@ impl Recovery {
             && !may_lose
             && measured.losses.iter().all(|it| !it.is_request || it.lost == Some(0))
         {
-            traffic.doubts().into_iter().for_each(|doubt| findings.undecided(check::WRITES_KEPT, doubt));
+            traffic
+                .doubts(self.settings.is_calm)
+                .into_iter()
+                .for_each(|doubt| findings.undecided(check::WRITES_KEPT, doubt));
         }
         findings.measured = Some(measured);
     }
@@ -424,6 +440,14 @@ impl Recovery {
 
 fn is_of_suite(call: &Call, step: &Step<'_>) -> bool {
     step.member.is_suite(call.caller)
+}
+
+/// Whether its caller has since answered all the requests that it was serving with an error. It then has a timeout, and has only left the connection open.
+fn is_given_up(call: &Call, state: &StackState) -> bool {
+    let recent = Time::ZERO + call.began.since(Time::ZERO).saturating_sub(RECENT);
+    let mut served = state.wiretap.calls_since(recent);
+    served.retain(|it| it.callee == call.caller && it.is_open_at(call.began));
+    !served.is_empty() && served.iter().all(|it| it.status().is_some_and(|it| it >= 500))
 }
 
 fn report_stranded(call: &Call, step: &Step<'_>, findings: &mut Findings) {

@@ -5,8 +5,8 @@ use stormglass_files::programs::UserRequest;
 use stormglass_files::programs::rehearsed::Visit;
 
 use super::HttpAnswer;
-use super::comparing::{self, Fields, Versions};
-use super::requests::{count_values, filled, repeats, unique_values};
+use super::comparing::{self, Fields, SAMPLES, Versions};
+use super::requests::{count_values, filled, repeats, title, unique_values};
 
 /// At most this many things of each request are read again: the first half of them, and the last.
 const MOST_READ_BACK: usize = 200;
@@ -121,7 +121,14 @@ impl Things {
         })
     }
 
-    pub(super) fn doubts(&self, title: &str) -> Vec<String> {
-        comparing::doubts(title, &self.versions())
+    pub(super) fn doubts(&self, request: &UserRequest) -> Vec<String> {
+        let (title, has_id) =
+            (title(&request.request), request.then.as_ref().is_some_and(|it| it.contains("{/")));
+        let is_one =
+            self.all.len() > SAMPLES && self.all.iter().all(|it| it.read.request == self.all[0].read.request);
+        let is_canned = has_id && is_one && !unique_values(request, 0).is_empty();
+        let canned =
+            is_canned.then(|| format!("each `{title}` gets the same id, although their bodies differ"));
+        comparing::doubts(&title, &self.versions()).into_iter().chain(canned).collect()
     }
 }

@@ -8,9 +8,9 @@ use stormglass_explore::resilience::Loss;
 use stormglass_files::programs::{Entry, UserRequest};
 
 use super::HttpAnswer;
-use super::comparing::Tallies;
 use super::links::Fetch;
 use super::requests::{bytes, count_values, read_back, title};
+use super::tallies::{Tallies, Writes};
 use super::things::Things;
 use super::visits::{Step, Visits};
 use crate::system::host::calls::error_of_answer;
@@ -49,7 +49,7 @@ enum Purpose {
 #[derive(Clone, Default)]
 struct Seen {
     things: Things,
-    acknowledged: u64,
+    writes: Writes,
     tallies: Tallies,
     /// Whether its last answer has lacked most of the values that it had in the rehearsal.
     is_hollow: bool,
@@ -82,6 +82,7 @@ impl Traffic {
         if let Some((every, due)) = self.pace.filter(|&(_, due)| due <= step.now) {
             let index = self.turn % self.requests.len();
             (self.turn, self.pace) = (self.turn + 1, Some((every, (due + every).max(step.now))));
+            self.seen[index].writes.sent += 1;
             self.send(index, &self.requests[index].1.clone(), Purpose::Request(index), step);
         }
         let mut index = 0;
@@ -143,10 +144,10 @@ impl Traffic {
     fn note_success(&mut self, (index, number): (usize, u64), body: &[u8], step: &mut Step<'_>) {
         let is_read = |request: &UserRequest| request.request.starts_with("GET ");
         let writes = self.requests.iter().zip(&self.seen).filter(|((_, request), _)| !is_read(request));
-        let written = writes.map(|(_, seen)| seen.acknowledged).min();
+        let written = writes.map(|(_, seen)| seen.writes).next();
         let (request, visit, seen) =
             (&self.requests[index].1, &step.rehearsed.requests[index], &mut self.seen[index]);
-        seen.acknowledged += 1;
+        seen.writes.acknowledged += 1;
         match read_back(request, body) {
             Some(read) => {
                 let thing = seen.things.add((request, number), read.clone(), visit);
@@ -197,17 +198,22 @@ impl Traffic {
         self.titled().find(|(_, it)| it.is_hollow).map(|(title, _)| title)
     }
 
-    /// The signs that writes are damaged, although they are still there.
-    pub(super) fn doubts(&self) -> Vec<String> {
-        let of_request = |(title, seen): (String, &Seen)| {
-            let fallen = seen.tallies.fallen().map(|name| {
-                format!(
-                    "`{title}` counts the writes in {name}, and that number has fallen and has not caught up"
-                )
-            });
-            seen.things.doubts(&title).into_iter().chain(fallen)
+    /// Whether a number that seemed to count the writes is behind them.
+    pub(super) fn lags(&self) -> bool {
+        self.seen.iter().any(|it| it.tallies.lags())
+    }
+
+    /// The signs that writes are damaged, although they are still there. A total that changes without a fault is no such sign.
+    pub(super) fn doubts(&self, is_calm: bool) -> Vec<String> {
+        let of_request = |((_, request), seen): (&(Entry, UserRequest), &Seen)| {
+            let tally = seen
+                .tallies
+                .doubt()
+                .filter(|_| !is_calm)
+                .map(|it| format!("in the answers to `{}`, {it}", title(&request.request)));
+            seen.things.doubts(request).into_iter().chain(tally)
         };
-        self.titled().flat_map(of_request).collect()
+        self.requests.iter().zip(&self.seen).flat_map(of_request).collect()
     }
 
     fn send(&mut self, index: usize, request: &UserRequest, purpose: Purpose, step: &mut Step<'_>) {
