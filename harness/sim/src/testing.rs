@@ -31,17 +31,20 @@ use stormglass_runner::watchdog::start_watchdog;
 /// if the scenario has alerts that cannot be checked: mark such a test with `#[ignore]` where `promtool` is missing.
 #[track_caller]
 pub fn check(registry: &Registry, scenario: &Scenario) {
-    if let Err(message) = outcome(registry, scenario.clone(), &|_| None, &|_| Vec::new()) {
+    if let Err(message) = outcome(registry, scenario.clone(), &|_| None, (&|| {}, &|_| Vec::new())) {
         panic!("{message}");
     }
 }
 
-/// Returns the message with which [`check`] fails. It ends with the advice for its failure, if there is any. `notes` says what the test knows about all runs together.
+/// The first function forgets the runs so far, and the second one says what those since then leave in doubt.
+type Doubts<'d> = (&'d dyn Fn(), &'d dyn Fn(&Tally) -> Vec<Note>);
+
+/// Returns the message with which [`check`] fails. It ends with the advice for its failure, if there is any.
 pub(crate) fn outcome(
     registry: &Registry,
     mut scenario: Scenario,
     advice: &dyn Fn(&Report) -> Option<String>,
-    notes: &dyn Fn(&Tally) -> Vec<Note>,
+    (forget, notes): Doubts<'_>,
 ) -> Result<(), String> {
     start_watchdog();
     let problems: Vec<String> = scenario.problems().iter().map(ToString::to_string).collect();
@@ -66,6 +69,8 @@ pub(crate) fn outcome(
     if variable("STORMGLASS_SEED")?.is_none() {
         test.run_kept().map_err(|page| format!("\n{page}"))?;
     }
+    // The minimized plans of kept failures say nothing about the seeds.
+    forget();
     let replay = |scenario: &Scenario, report: &Report| test.replay(scenario, report.seed);
     let sweep = TestSweep { registry, extend: &|case, _| case, replay: &replay, notes, is_built: true };
     let Some(Found { scenario, report, .. }) = build::judge(sweep, &scenario)? else { return Ok(()) };

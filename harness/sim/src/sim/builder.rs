@@ -290,9 +290,8 @@ impl<M: Message, O: Value + Operations, R: Value> Sim<M, O, R> {
             is_stuck
                 .then(|| slow_rounds::advice(&registry, &scenario, report.seed, system.recovers_within))?
         };
-        let outcome = testing::outcome(&registry, scenario.clone(), &advice, &|tally| {
-            doubts::of(&system, &scenario, tally)
-        });
+        let (forget, notes) = (|| doubts::forget(&system), |tally: &_| doubts::of(&system, &scenario, tally));
+        let outcome = testing::outcome(&registry, scenario.clone(), &advice, (&forget, &notes));
 
         // State that outlives runs may also be the cause of a failure. The replay of a failure has been told so before.
         if system.allowed.is_empty()

@@ -9,6 +9,13 @@ use super::conditions::ANSWERS;
 use super::system::{SimSystem, Value};
 use super::{Message, answers, exposure};
 
+/// Forgets what the runs so far have shown.
+pub(super) fn forget<M: Message, O: Value, R: Value>(system: &SimSystem<M, O, R>) {
+    system.answers.dropouts.forget();
+    system.monitors.iter().for_each(|monitor| monitor.standstill.forget());
+    system.exposures.iter().for_each(|exposure| exposure.forget());
+}
+
 pub(super) fn of<M: Message, O: Value, R: Value>(
     system: &SimSystem<M, O, R>,
     scenario: &Scenario,

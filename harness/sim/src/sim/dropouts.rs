@@ -17,6 +17,10 @@ const FEW: usize = 3;
 pub(super) struct Dropouts(Arc<Mutex<SortedSet<(ClientId, NodeId)>>>);
 
 impl Dropouts {
+    pub(super) fn forget(&self) {
+        *self.0.lock().unwrap_or_else(PoisonError::into_inner) = SortedSet::new();
+    }
+
     pub(super) fn doubts(&self) -> Vec<Note> {
         let note = |(client, node): &(ClientId, NodeId)| {
             let text = format!(

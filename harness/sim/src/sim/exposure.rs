@@ -14,6 +14,13 @@ pub(super) struct Exposure {
     exposed: AtomicU64,
 }
 
+impl Exposure {
+    pub(super) fn forget(&self) {
+        self.active.store(0, Ordering::Relaxed);
+        self.exposed.store(0, Ordering::Relaxed);
+    }
+}
+
 /// Counts one run of one client.
 pub(super) struct Counter {
     all_runs: Arc<Exposure>,

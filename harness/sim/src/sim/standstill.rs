@@ -40,6 +40,12 @@ impl Standstill {
         self.runs.stopped.fetch_add((self.is_steady && is_quiet).into(), Relaxed);
     }
 
+    pub(super) fn forget(&self) {
+        for count in [&self.runs.all, &self.runs.steady, &self.runs.stopped] {
+            count.store(0, Relaxed);
+        }
+    }
+
     pub(super) fn doubt(&self, monitor: &str) -> Option<Note> {
         let [all, steady, stopped] =
             [&self.runs.all, &self.runs.steady, &self.runs.stopped].map(|count| count.load(Relaxed));
