@@ -15,18 +15,16 @@ fn in_folder(folder: &Path, arguments: &[&str]) -> Result<(String, ExitStatus), 
 /// The scenario that `new` writes runs unchanged for every system, and all runs have the expected result.
 #[test]
 fn a_new_scenario_of_every_system_runs_as_it_is() {
-    run_new_scenarios(ONE_SEED);
+    run_new_scenarios(&["--seeds", "4..5"]);
 }
 
 #[test]
 #[ignore = "takes many runs: just long-test"]
 fn long_a_new_scenario_of_every_system_runs_as_it_is() {
-    run_new_scenarios("4");
+    run_new_scenarios(&[]);
 }
 
-const ONE_SEED: &str = "4..5";
-
-fn run_new_scenarios(seeds: &str) {
+fn run_new_scenarios(options: &[&str]) {
     let folder = tempfile::tempdir().unwrap();
     let runs_here =
         |system: &&str| *system != "programs" || cfg!(all(target_os = "linux", target_arch = "x86_64"));
@@ -40,11 +38,11 @@ fn run_new_scenarios(seeds: &str) {
             )),
             "{page}"
         );
-        let (page, status) = in_folder(folder.path(), &["run", &name, "--seeds", seeds]).unwrap();
+        let (page, status) = in_folder(folder.path(), &[&["run", &name], options].concat()).unwrap();
         // One seed need not have a failover, or an effect of each kind of fault.
         assert!(
             status == ExitStatus::Ok
-                || seeds == ONE_SEED
+                || !options.is_empty()
                     && status == ExitStatus::Undecided
                     && page.contains(r#"check = "untested""#),
             "{page}"

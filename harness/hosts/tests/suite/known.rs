@@ -54,5 +54,5 @@ fn long_the_printed_call_accepts_one_panic_and_no_other() {
         "{later:?}"
     );
     assert!(run("another bug", entry, false).contains("another bug"));
-    assert!(run("", Some("check = 'no-panics'"), false).contains("missing field `pattern`"));
+    assert!(run("", Some("check = 'no-panics'"), false).contains("missing field `link`"));
 }

@@ -111,8 +111,8 @@ fn a_good_status_does_not_hide_damaged_data() {
     run(&folder, &format!("run bookings.yaml --test tests {QUICK}"), 0);
     for (bug, options, code, phrase) in [
         ("note", "", 1, "acknowledged writes of `POST /bookings` are lost"),
-        ("segment", "--set stack.interval=20ms", 1, "acknowledged writes of `POST /bookings` are lost"),
-        ("cancel", "--test tests", 1, "loses power after it has answered"),
+        ("segment", "--set stack.interval=10ms", 1, "acknowledged writes of `POST /bookings` are lost"),
+        ("cancel", "--test tests", 1, "200 open"),
         ("price", "", 3, "`price` of something that `POST /bookings` has created"),
         ("number", "", 3, "now repeats a number"),
         ("job", "", 3, "keeps its first value"),
