@@ -22,7 +22,7 @@ serve {
     }
     return 200, $bug eq 'rates' && $old ? '[]' : '[1,2]' if $request eq 'GET /rates';
     @recent = grep { $_ > time - 5 } @recent;
-    return 200, '{"recent":' . @recent . ',"total":' . ($count - ($bug eq 'total' && $forgotten) + ($bug eq 'double' && $old)) . '}' if $request eq 'GET /bookings';
+    return 200, '{"uptime":' . (time - $^T) . ',"recent":' . @recent . ',"total":' . ($count - ($bug eq 'total' && $forgotten) + ($bug eq 'double' && $old)) . '}' if $request eq 'GET /bookings';
 
     my ($id) = $request =~ /(\d+)/;
     return 404 if !$id || $id > $count || $bug eq 'segment' && $id > 45 && $id <= $old;

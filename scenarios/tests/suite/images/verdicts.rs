@@ -109,6 +109,7 @@ fn a_lost_write_fails_in_each_mode_and_format_unless_an_objective_allows_it() {
 fn a_good_status_does_not_hide_damaged_data() {
     let (folder, line) = (stacks(), &format!("run edited.yaml {QUICK}"));
     run(&folder, &format!("run bookings.yaml --test tests {QUICK}"), 0);
+    run(&folder, "run bookings.yaml --set seeds=4 --set stack.interval=333ms", 0);
     for (bug, options, code, phrase) in [
         ("note", "", 1, "acknowledged writes of `POST /bookings` are lost"),
         ("segment", "--set stack.interval=10ms", 1, "acknowledged writes of `POST /bookings` are lost"),

@@ -167,7 +167,7 @@ impl Recovery {
             return true;
         }
         let Some(trouble) = self.trouble((traffic, markers, visits), step, state) else {
-            if traffic.lags()
+            if traffic.strays()
                 && traffic.pace.is_some()
                 && !self.settings.is_calm
                 && !self.is_out_of_patience(step)

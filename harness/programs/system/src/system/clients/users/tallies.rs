@@ -26,7 +26,8 @@ struct Counter {
     low: Option<(u64, u64)>,
     /// The writes before its first answer.
     before: Writes,
-    has_jumped: bool,
+    /// How often it has risen by more than the writes. A clock or a count of requests keeps doing so.
+    jumps: usize,
 }
 
 impl Tallies {
@@ -37,16 +38,15 @@ impl Tallies {
         let fields = Fields::of(body);
         let counts = SortedMap::from_iter(fields.counts());
         if self.answers == 0 {
-            let counter =
-                |first| Counter { first, last: first, low: None, before: writes, has_jumped: false };
+            let counter = |first| Counter { first, last: first, low: None, before: writes, jumps: 0 };
             self.counters =
                 counts.iter().map(|(&pointer, &count)| (pointer.clone(), counter(count))).collect();
         }
-        let (is_learning, previous) = ((1..SAMPLES).contains(&self.answers), self.writes);
+        let (is_learning, previous) = (self.answers == 1, self.writes);
         self.counters.retain(|pointer, counter| {
             let count = counts.get(&pointer).copied().unwrap_or(counter.last);
             let last = std::mem::replace(&mut counter.last, count);
-            counter.has_jumped |= count >= last + (writes.sent - previous.sent) + SAMPLES as u64;
+            counter.jumps += usize::from(self.answers > 0 && count > last + (writes.sent - previous.sent));
             // A window or a backlog falls while all writes succeed, or stays down.
             let is_undisturbed = writes.sent - previous.sent == writes.acknowledged - previous.acknowledged;
             let falls_again = count < last && counter.low.is_some() && is_undisturbed;
@@ -57,14 +57,14 @@ impl Tallies {
                 .low
                 .is_some_and(|(low, then)| count == low && writes.acknowledged >= then + SAMPLES as u64);
             let follows = count > last && count - last == writes.acknowledged - previous.acknowledged;
-            (follows || !is_learning) && !falls_again && !stays_down
+            (follows || !is_learning) && !falls_again && !stays_down && counter.jumps <= 1
         });
         (self.answers, self.writes) = (self.answers + 1, writes);
     }
 
-    /// Whether one of them has fallen, and has not caught up. Only further requests show whether it is a total at all.
-    pub(super) fn lags(&self) -> bool {
-        self.counters.values().any(|it| self.is_behind(it))
+    /// Whether one of them has left the writes. Only further requests show whether it is a total at all.
+    pub(super) fn strays(&self) -> bool {
+        self.counters.values().any(|it| self.is_behind(it) || self.is_ahead(it))
     }
 
     fn is_behind(&self, counter: &Counter) -> bool {
@@ -72,14 +72,18 @@ impl Tallies {
             && counter.last < counter.first + (self.writes.acknowledged - counter.before.acknowledged)
     }
 
+    const fn is_ahead(&self, counter: &Counter) -> bool {
+        counter.last > counter.first + (self.writes.sent - counter.before.sent) + 1
+    }
+
     /// What is wrong with one of them, as the end of a sentence.
     pub(super) fn doubt(&self) -> Option<String> {
         self.counters.iter().find_map(|(pointer, it)| {
             let has_risen = it.low.is_some_and(|(low, _)| it.last >= low + SAMPLES as u64);
-            let is_ahead = it.last >= it.first + (self.writes.sent - it.before.sent) + SAMPLES as u64;
+
             let what = match () {
                 () if self.is_behind(it) && has_risen => "has fallen and has not caught up",
-                () if it.has_jumped && is_ahead && self.answers > SAMPLES => "has jumped beyond them",
+                () if self.is_ahead(it) => "has jumped beyond them",
                 () => return None,
             };
             Some(format!("{} has followed the writes, and {what}", name(pointer)))
@@ -102,7 +106,8 @@ mod tests {
         };
         assert!(is_doubt(&[5, 6, 7, 0, 1, 2, 3]) && is_doubt(&[5, 6, 7, 15, 16]));
         let (stale, capped, other) = ([5, 6, 7, 6, 9, 10, 11], [5, 6, 7, 7, 7, 7, 7], [3, 6, 9, 0, 3, 6, 9]);
-        let (window, backlog) = ([1, 2, 3, 1, 4, 5, 4], [1, 2, 3, 0, 0, 0, 0]);
-        assert!(![stale, capped, other, window, backlog].iter().any(|it| is_doubt(it)));
+        let (window, backlog, uptime) =
+            ([1, 2, 3, 1, 4, 5, 4], [1, 2, 3, 0, 0, 0, 0], [50, 51, 52, 0, 1, 5, 9]);
+        assert!(![stale, capped, other, window, backlog, uptime].iter().any(|it| is_doubt(it)));
     }
 }

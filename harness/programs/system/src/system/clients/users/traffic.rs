@@ -198,9 +198,9 @@ impl Traffic {
         self.titled().find(|(_, it)| it.is_hollow).map(|(title, _)| title)
     }
 
-    /// Whether a number that seemed to count the writes is behind them.
-    pub(super) fn lags(&self) -> bool {
-        self.seen.iter().any(|it| it.tallies.lags())
+    /// Whether a number that seemed to count the writes has left them.
+    pub(super) fn strays(&self) -> bool {
+        self.seen.iter().any(|it| it.tallies.strays())
     }
 
     /// The signs that writes are damaged, although they are still there. A total that changes without a fault is no such sign.
