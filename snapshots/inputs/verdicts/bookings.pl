@@ -29,7 +29,7 @@ serve {
     my ($number, $is_old) = ((grep /\.$/, lines $log)[$id - 1] + 0, $id <= $old);
     my $note = $bug eq 'note' && $is_old || $bug eq 'unstored' ? '' : 'window';
     my $price = $bug eq 'price' && $is_old ? 1200 : 12;
-    my $is_stuck = $bug eq 'job' && $id == $old || $bug eq 'worker' && $id > 20;
-    my $status = !$reads{$id}++ && !$is_old || $is_stuck ? 'pending' : $id % 7 ? 'confirmed' : 'failed';
+    my $is_stuck = $bug eq 'job' && $id == $old || $bug eq 'worker' && $id > 20 || $bug eq 'idle';
+    my $status = !$reads{$id}++ && !$is_old || $is_stuck ? 'pending' : $bug eq 'reset' && $is_old ? 'cancelled' : $id % 7 ? 'confirmed' : 'failed';
     return 200, qq({"id":$id,"number":$number,"note":"$note","price":$price,"status":"$status"});
 };

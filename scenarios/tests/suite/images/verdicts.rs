@@ -118,6 +118,7 @@ fn a_good_status_does_not_hide_damaged_data() {
         ("number", "", 3, "now repeats a number"),
         ("job", "", 3, "keeps its first value"),
         ("worker", "", 3, "keeps its first value"),
+        ("reset", "", 3, "reports a failure for all things of one age"),
         ("unstored", "", 3, "is empty, although the request has filled it"),
         ("canned", "", 3, "gets the same id"),
         ("total", "", 3, "`total` has followed the writes, and has fallen"),
@@ -127,6 +128,10 @@ fn a_good_status_does_not_hide_damaged_data() {
         edit(&folder, "bookings.yaml", "correct]", &format!("{bug}]"));
         shows(&folder, format!("{line} {options}").trim_end(), code, phrase);
     }
+    let worker = r#"  worker: { image: tiny-perl, init: true, volumes: ["./http.pl:/app/Http.pm:ro"], command: [perl, -I/app, -MHttp, -e, 'call "api", "GET /rates" while select(undef, undef, undef, 0.5) + 1'] }"#;
+    edit(&folder, "bookings.yaml", "correct]", "idle]");
+    edit(&folder, "edited.yaml", "  tests:", &format!("{worker}\n  tests:"));
+    shows(&folder, line, 3, "if `worker` should work on them, it does not");
     edit(&folder, "bookings.yaml", "correct]", "no-volume]");
     edit(&folder, "edited.yaml", r#", then: "GET /bookings/{/id}""#, "");
     shows(&folder, line, 3, "`api` saves data under /bookings");

@@ -11,6 +11,9 @@ const LONGEST: usize = 64 << 10;
 pub(super) const SAMPLES: usize = 3;
 /// A larger number may be a time.
 const LARGEST_COUNT: u64 = 1_000_000_000;
+/// The states of things whose jobs have gone wrong, or are not done yet.
+const FAILED: [&str; 4] = ["fail", "error", "cancel", "abort"];
+const WAITING: [&str; 5] = ["pending", "queued", "enqueued", "waiting", "processing"];
 
 /// The values of a JSON text by their pointers. A list has its length at its own pointer.
 #[derive(Clone, Default)]
@@ -79,6 +82,12 @@ impl Versions {
         empty.map(|(pointer, _)| pointer).find(|it| was_sent(it) && !is_stored(key(it)))
     }
 
+    /// Whether a field of its last read begins with one of these words.
+    fn says(&self, pointer: &String, words: &[&str]) -> bool {
+        let state = self.last.0.get(pointer).and_then(Value::as_str).unwrap_or_default().to_ascii_lowercase();
+        words.iter().any(|it| state.starts_with(it))
+    }
+
     /// The fields that differ between its two reads.
     fn moved(&self) -> Vec<&String> {
         let differs =
@@ -107,10 +116,7 @@ pub(super) fn doubts(title: &str, things: &[&Versions]) -> Vec<String> {
             stuck_field(things).map(|it| it.1),
             "keeps its first value, although other things have left it; its job may be lost",
         ),
-        (
-            failing_field(things),
-            "reports a failure for all the latest things, and for none of the first ones",
-        ),
+        (failing_field(things), "reports a failure for all things of one age, and for none of another"),
     ];
     let doubt = |(pointer, what): (Option<&String>, &str)| {
         Some(format!("{} of something that `{title}` has created {what}", name(pointer?)))
@@ -140,17 +146,23 @@ fn changed_code<'t>(things: &[&'t Versions]) -> Option<&'t String> {
     })
 }
 
+/// A field that reports a failure in all of the first things and in none of the latest, or the other way round.
 fn failing_field<'t>(things: &[&'t Versions]) -> Option<&'t String> {
     let (first, rest) = things.split_first_chunk::<SAMPLES>()?;
     let latest = rest.last_chunk::<SAMPLES>()?;
-    let has_failed = |thing: &Versions, pointer: &String| {
-        let state =
-            thing.last.0.get(pointer).and_then(Value::as_str).unwrap_or_default().to_ascii_lowercase();
-        state.starts_with("fail") || state.starts_with("error")
-    };
-    latest[0].last.0.keys().find(|pointer| {
-        latest.iter().all(|it| has_failed(it, pointer)) && !first.iter().any(|it| has_failed(it, pointer))
-    })
+    let failed =
+        |group: &[&Versions], pointer: &String| group.iter().filter(|it| it.says(pointer, &FAILED)).count();
+    latest[0]
+        .last
+        .0
+        .keys()
+        .find(|pointer| failed(first, pointer).abs_diff(failed(latest, pointer)) == SAMPLES)
+}
+
+/// A state that says of all things that they still wait.
+pub(super) fn waiting_field<'t>(things: &[&'t Versions]) -> Option<&'t String> {
+    let mut states = things.first()?.last.0.keys().filter(|it| ["status", "state"].contains(&key(it)));
+    states.find(|pointer| things.iter().all(|it| it.says(pointer, &WAITING)))
 }
 
 fn repeated_number<'t>(things: &[&'t Versions]) -> Option<&'t String> {

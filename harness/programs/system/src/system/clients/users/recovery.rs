@@ -368,6 +368,9 @@ impl Recovery {
             .chain(markers::losses(markers, self.settings.is_storm, step))
             .collect();
         let calls = state.wiretap.calls_since(Time::ZERO);
+        if self.settings.is_calm {
+            calm::judge_jobs(traffic, &calls, step, findings);
+        }
         let erring =
             calls.iter().filter(|call| call.status().is_some_and(|it| it >= 500)).map(|call| call.callee);
         let is_green = |host: &Address| {

@@ -121,6 +121,11 @@ impl Things {
         })
     }
 
+    /// The name of a field by which all of them still wait.
+    pub(super) fn waiting(&self) -> Option<String> {
+        comparing::waiting_field(&self.versions()).map(|it| comparing::name(it))
+    }
+
     pub(super) fn doubts(&self, request: &UserRequest) -> Vec<String> {
         let (title, has_id) =
             (title(&request.request), request.then.as_ref().is_some_and(|it| it.contains("{/")));

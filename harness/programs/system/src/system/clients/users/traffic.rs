@@ -198,6 +198,11 @@ impl Traffic {
         self.titled().find(|(_, it)| it.is_hollow).map(|(title, _)| title)
     }
 
+    /// The title of a request whose things all still wait, and the field that says so.
+    pub(super) fn waiting(&self) -> Option<(String, String)> {
+        self.titled().find_map(|(title, it)| Some((title, it.things.waiting()?)))
+    }
+
     /// Whether a number that seemed to count the writes has left them.
     pub(super) fn strays(&self) -> bool {
         self.seen.iter().any(|it| it.tallies.strays())
