@@ -191,9 +191,10 @@ pub(super) fn stuck_field<'t>(things: &[&'t Versions]) -> Option<(usize, &'t Str
     let keeps = |thing: &Versions, pointer: &String, state: &Value| {
         thing.first.0.get(pointer) == Some(state) && thing.last.0.get(pointer) == Some(state)
     };
-    let is_left = |pointer: &String, state: &Value, first_kept: usize| {
+    let is_left = |pointer: &String, state: &Value| {
         let own = || all.iter().filter(|(_, it)| it.0 == pointer);
         let left = Vec::from_iter(own().filter(|(_, it)| it.1 == state).map(|(age, _)| *age));
+        let first_kept = things.iter().position(|it| keeps(it, pointer, state)).unwrap_or(0);
         // A mark that only a few things get, here and there, is no state of all of them.
         let is_usual = || left.len() > things.iter().filter(|it| keeps(it, pointer, state)).count();
         left.last().is_some_and(|&last| last < first_kept || is_usual()) && own().all(|(_, it)| it.2 != state)
@@ -201,7 +202,7 @@ pub(super) fn stuck_field<'t>(things: &[&'t Versions]) -> Option<(usize, &'t Str
     let mut idle = things.iter().enumerate().filter(|(_, it)| moves(it).next().is_none());
     idle.find_map(|(age, thing)| {
         let mut kept = thing.last.0.iter().filter(|(pointer, state)| keeps(thing, pointer, state));
-        kept.find(|(pointer, state)| is_left(pointer, state, age)).map(|(pointer, _)| (age, pointer))
+        kept.find(|(pointer, state)| is_left(pointer, state)).map(|(pointer, _)| (age, pointer))
     })
 }
 
