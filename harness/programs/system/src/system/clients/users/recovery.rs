@@ -236,8 +236,12 @@ impl Recovery {
             .calls_since(self.calm)
             .into_iter()
             .filter(|it| it.executed.is_some() && it.caller != step.member.address);
-        let made = BTreeSet::from_iter(made.filter_map(|it| Some((it.port, it.kind()?))));
-        let idle = step.rehearsed.calls.iter().find(|(_, port, kind)| !made.contains(&(*port, kind.clone())));
+        let made = BTreeSet::from_iter(made.map(|it| (it.port, it.kind())));
+        // Drivers prepare a statement after a few uses, and its calls then have no name.
+        let is_made = |port: u16, kind: &String| {
+            made.contains(&(port, Some(kind.clone()))) || made.contains(&(port, None))
+        };
+        let idle = step.rehearsed.calls.iter().find(|(_, port, kind)| !is_made(*port, kind));
         idle.map(|(service, port, kind)| Trouble::Idleness(service, *port, kind))
             .or_else(|| visits.slowed().cloned().map(Trouble::Slowness))
             .or_else(|| traffic.hollow().map(Trouble::Hollow))
