@@ -141,6 +141,18 @@ fn a_good_status_does_not_hide_damaged_data() {
 
 #[test]
 #[ignore = "runs many real processes: just servers-test"]
+fn a_value_that_each_write_replaces_must_last() {
+    let (folder, line) = (stacks(), &format!("run edited.yaml {QUICK}"));
+    for path in ["/settings", "/settings/{n}"] {
+        edit(&folder, "settings.yaml", "/path", path);
+        run(&folder, line, 0);
+        edit(&folder, "edited.yaml", "correct]", "memory]");
+        shows(&folder, line, 1, &format!("acknowledged writes of `PUT {path}` are lost"));
+    }
+}
+
+#[test]
+#[ignore = "runs many real processes: just servers-test"]
 fn a_doubt_is_undecided_until_the_project_settles_it() {
     let folder = stacks();
     for (file, phrase) in [

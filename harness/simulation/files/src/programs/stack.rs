@@ -222,6 +222,11 @@ impl Stack {
         self.check_numbers()
     }
 
+    /// Whether an objective allows some acknowledged writes to be lost.
+    pub fn allows_losses(&self) -> bool {
+        self.objectives.iter().any(|it| it.lost_writes > Some(0))
+    }
+
     fn check_numbers(&self) -> Result<(), Problem> {
         let spans = [
             ("interval", self.interval, Duration::from_millis(10)),

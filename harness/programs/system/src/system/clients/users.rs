@@ -14,6 +14,7 @@ mod recovery;
 mod requests;
 mod suite;
 mod tallies;
+mod replacing;
 mod things;
 mod traffic;
 mod visits;

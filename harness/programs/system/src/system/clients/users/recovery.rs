@@ -388,9 +388,8 @@ impl Recovery {
             |service: &str| state.were_unsteady.iter().any(|&host| step.member.service_of(host) == service);
         losses::judge(&measured, (&self.settings, &restarted), &step.stack.written.objectives, findings);
         // A loss explains these signs, and is judged already.
-        let may_lose = step.stack.written.objectives.iter().any(|it| it.lost_writes > Some(0));
         if self.has_recovered
-            && !may_lose
+            && !step.stack.written.allows_losses()
             && measured.losses.iter().all(|it| !it.is_request || it.lost == Some(0))
         {
             traffic

@@ -75,9 +75,10 @@ pub(crate) fn bytes(request: &UserRequest, entry: &Entry, stack: &Stack, number:
     format!("{text}\r\n{body}").into_bytes()
 }
 
-/// The request that reads what another one has created; `None` if the body of its answer lacks a value for it.
-pub(crate) fn read_back(request: &UserRequest, body: &[u8]) -> Option<UserRequest> {
-    let (mut rest, mut line) = (request.then.as_deref()?, String::new());
+/// The request that reads what the one with this number has created; `None` if the body of its answer lacks a value for it.
+pub(crate) fn read_back(request: &UserRequest, number: u64, body: &[u8]) -> Option<UserRequest> {
+    let then = filled(request.then.as_deref()?, number);
+    let (mut rest, mut line) = (&then[..], String::new());
     let json: Option<Value> = serde_json::from_slice(body).ok();
     while let Some((before, (pointer, after))) =
         rest.split_once("{/").and_then(|it| Some((it.0, it.1.split_once('}')?)))
@@ -115,9 +116,9 @@ mod tests {
     #[test]
     fn a_value_of_an_answer_stays_one_part_of_the_path() {
         let mut request = UserRequest::new("POST /a".to_owned());
-        request.then = Some("GET /a/{/data/id}/{/n}".to_owned());
-        let read = |body: &str| read_back(&request, body.as_bytes()).map(|it| it.request);
-        assert_eq!(read(r#"{"data": {"id": "x/y\r\n"}, "n": 7}"#).unwrap(), "GET /a/x%2Fy%0D%0A/7");
+        request.then = Some("GET /a/{/data/id}/{/n}/{n}".to_owned());
+        let read = |body: &str| read_back(&request, 3, body.as_bytes()).map(|it| it.request);
+        assert_eq!(read(r#"{"data": {"id": "x/y\r\n"}, "n": 7}"#).unwrap(), "GET /a/x%2Fy%0D%0A/7/3");
         assert_eq!([read(r#"{"data": {}, "n": 7}"#), read("<html>")], [None, None]);
     }
 

@@ -6,6 +6,7 @@ use stormglass_files::programs::rehearsed::Visit;
 
 use super::HttpAnswer;
 use super::comparing::{self, Fields, SAMPLES, Versions};
+use super::replacing::Replaced;
 use super::requests::{count_values, filled, repeats, title, unique_values};
 
 /// At most this many things of each request are read again: the first half of them, and the last.
@@ -17,6 +18,7 @@ pub(super) struct Things {
     all: Vec<Thing>,
     /// How many acknowledgements have lacked the value by which `then` finds the thing.
     nameless: usize,
+    pub(super) replaced: Replaced,
 }
 
 #[derive(Clone)]
@@ -44,6 +46,7 @@ impl Things {
             let same = self.all.iter_mut().filter(|it| it.read.request == read.request);
             same.for_each(|it| (it.exists, it.is_replaced) = (Some(Some(false)), true));
         }
+        self.replaced.acknowledge(number);
         let echo = visit.echo.and_then(|index| unique_values(request, number).into_iter().nth(index));
         let versions =
             Versions { sent: Fields::of(filled(&request.body, number).as_bytes()), ..Versions::default() };
@@ -59,6 +62,11 @@ impl Things {
         self.all.is_empty()
     }
 
+    /// The request that reads the value which the next write will replace.
+    pub(super) fn replaced_read(&self) -> Option<UserRequest> {
+        self.all.last().filter(|_| self.replaced.is_read_first()).map(|it| it.read.clone())
+    }
+
     pub(super) fn note_first_read(&mut self, index: usize, body: &[u8]) {
         self.all[index].versions.first = Fields::of(body);
     }
@@ -66,16 +74,17 @@ impl Things {
     pub(super) fn note_last_read(&mut self, index: usize, answer: Option<&HttpAnswer>, visit: &Visit) {
         // Some requests always use one name, and each of them replaces the values of the last.
         let has_names = self.all.iter().any(|it| it.read.request != self.all[0].read.request);
-        let (thing, usual) = (&mut self.all[index], visit.values.unwrap_or(0));
         let answer = answer.filter(|it| matches!(it.status, 200..300 | 404 | 410));
         let found = answer.filter(|it| it.status < 300).map(|it| &it.body[..]);
+        let is_gone = index + 1 == self.all.len() && found.is_some_and(|it| self.replaced.is_missing_in(it));
+        let (thing, usual) = (&mut self.all[index], visit.values.unwrap_or(0));
         thing.versions.last = found.filter(|_| has_names).map(Fields::of).unwrap_or_default();
         let is_whole = |body: &[u8]| {
             (usual == 0 || count_values(body) * 2 > usual)
                 && thing.echo.as_ref().is_none_or(|it| repeats(body, it))
                 && !thing.versions.is_emptied()
         };
-        thing.exists = Some(answer.map(|_| found.is_some_and(is_whole)));
+        thing.exists = Some(answer.map(|_| found.is_some_and(is_whole) && !is_gone));
     }
 
     /// The next thing to read, with its index. No request may be open.

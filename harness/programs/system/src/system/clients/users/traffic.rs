@@ -9,7 +9,7 @@ use stormglass_files::programs::{Entry, UserRequest};
 
 use super::HttpAnswer;
 use super::links::Fetch;
-use super::requests::{bytes, count_values, read_back, title};
+use super::requests::{bytes, count_values, read_back, title, unique_values};
 use super::tallies::{Tallies, Writes};
 use super::things::Things;
 use super::visits::{Step, Visits};
@@ -41,9 +41,19 @@ struct Open {
 enum Purpose {
     /// With the index of the request.
     Request(usize),
+    /// The read before a write that replaces a value, with the index of the request.
+    Before(usize),
     /// With the indexes of the request and of what it has created.
     Then(usize, usize),
     Check(usize, usize),
+}
+
+impl Purpose {
+    const fn request(self) -> usize {
+        let (Purpose::Request(it) | Purpose::Before(it) | Purpose::Then(it, _) | Purpose::Check(it, _)) =
+            self;
+        it
+    }
 }
 
 #[derive(Clone, Default)]
@@ -82,62 +92,77 @@ impl Traffic {
         if let Some((every, due)) = self.pace.filter(|&(_, due)| due <= step.now) {
             let index = self.turn % self.requests.len();
             (self.turn, self.pace) = (self.turn + 1, Some((every, (due + every).max(step.now))));
-            self.seen[index].writes.sent += 1;
-            self.send(index, &self.requests[index].1.clone(), Purpose::Request(index), step);
+            match self.seen[index].things.replaced_read() {
+                Some(read) => self.send(index, &read, Purpose::Before(index), step),
+                None => self.send_request(index, step),
+            }
         }
         let mut index = 0;
         while let Some(open) = self.open.get_mut(index) {
-            let Some(result) = open.fetch.poll(step.network, step.now) else {
-                index += 1;
-                continue;
-            };
-            let Open { began, number, purpose, .. } = self.open.remove(index);
-            let status = result.as_ref().ok().map(|answer| answer.status);
-            let line = match purpose {
-                Purpose::Request(request) => &self.requests[request].1.request,
-                Purpose::Then(request, _) => {
-                    self.requests[request].1.then.as_ref().expect("it has been sent")
+            match open.fetch.poll(step.network, step.now) {
+                Some(result) => {
+                    let open = self.open.remove(index);
+                    self.note_result(&open, &result, step, visits);
                 }
-                Purpose::Check(request, thing) => {
-                    self.seen[request].things.note_last_read(
-                        thing,
-                        result.as_ref().ok(),
-                        &step.rehearsed.requests[request],
-                    );
-                    continue;
-                }
-            };
-            let (Purpose::Request(request) | Purpose::Then(request, _)) = purpose else { continue };
-            let error = match &result {
-                Ok(answer) if is_redirect(answer.status) && step.rehearsed.requests[request].is_direct => {
-                    Some(answer.status.to_string())
-                }
-                Ok(answer) => error_of_answer(answer.status, &answer.body),
-                Err(error) => Some(error.clone()),
-            };
-            let is_usual =
-                error.as_ref().is_some_and(|it| step.rehearsed.requests[request].usual.contains(it));
-            let error = error.filter(|_| !is_usual);
-            let is_acknowledged = error.is_none();
-            match status {
-                Some(status @ 500..) if is_usual => {
-                    self.broken.entry(title(line)).or_insert((status, 0)).1 += 1;
-                }
-                _ => visits.add(title(line), began..step.now, error, status),
+                None => index += 1,
             }
-            match (purpose, result) {
-                (Purpose::Request(_), Ok(answer @ HttpAnswer { status: 200..300, .. }))
-                    if is_acknowledged =>
-                {
-                    self.note_success((request, number), &answer.body, step);
-                }
-                (Purpose::Then(_, thing), Ok(answer @ HttpAnswer { status: 200..300, .. }))
-                    if is_acknowledged =>
-                {
-                    self.seen[request].things.note_first_read(thing, &answer.body);
-                }
-                _ => {}
+        }
+    }
+
+    fn send_request(&mut self, index: usize, step: &mut Step<'_>) {
+        let request = self.requests[index].1.clone();
+        self.send(index, &request, Purpose::Request(index), step);
+        self.seen[index].writes.sent += 1;
+        if request.then.as_ref().is_some_and(|it| !it.contains('{')) && !step.stack.written.allows_losses() {
+            self.seen[index].things.replaced.add(self.sent, unique_values(&request, self.sent));
+        }
+    }
+
+    fn note_result(
+        &mut self,
+        &Open { began, number, purpose, .. }: &Open,
+        result: &Result<HttpAnswer, String>,
+        step: &mut Step<'_>,
+        visits: &mut Visits,
+    ) {
+        let (index, status) = (purpose.request(), result.as_ref().ok().map(|answer| answer.status));
+        let (request, visit) = (&self.requests[index].1, &step.rehearsed.requests[index]);
+        let line = match purpose {
+            Purpose::Request(_) => &request.request,
+            Purpose::Before(_) | Purpose::Then(..) => request.then.as_ref().expect("it has been sent"),
+            Purpose::Check(_, thing) => {
+                return self.seen[index].things.note_last_read(thing, result.as_ref().ok(), visit);
             }
+        };
+        let error = match result {
+            Ok(HttpAnswer { status: 404 | 410, .. }) if matches!(purpose, Purpose::Before(_)) => None,
+            Ok(answer) if is_redirect(answer.status) && visit.is_direct => Some(answer.status.to_string()),
+            Ok(answer) => error_of_answer(answer.status, &answer.body),
+            Err(error) => Some(error.clone()),
+        };
+        let is_usual = error.as_ref().is_some_and(|it| visit.usual.contains(it));
+        let error = error.filter(|_| !is_usual);
+        let answer = result.as_ref().ok().filter(|_| error.is_none());
+        match status {
+            Some(status @ 500..) if is_usual => self.broken.entry(title(line)).or_insert((status, 0)).1 += 1,
+            _ => visits.add(title(line), began..step.now, error, status),
+        }
+        let things = &mut self.seen[index].things;
+        match (purpose, answer.filter(|it| (200..300).contains(&it.status)).map(|it| &it.body[..])) {
+            (Purpose::Request(_), Some(body)) => self.note_success((index, number), body, step),
+            // A missing value is not replaced. If it does not return, the read after the recovery finds it lost.
+            (Purpose::Before(_), body)
+                if answer.is_some() && !things.replaced.is_missing_in(body.unwrap_or_default()) =>
+            {
+                self.send_request(index, step);
+            }
+            (Purpose::Then(_, thing), Some(body)) => {
+                things.note_first_read(thing, body);
+                if self.open.iter().all(|it| it.purpose.request() != index) {
+                    things.replaced.note_read(body);
+                }
+            }
+            _ => {}
         }
     }
 
@@ -148,7 +173,7 @@ impl Traffic {
         let (request, visit, seen) =
             (&self.requests[index].1, &step.rehearsed.requests[index], &mut self.seen[index]);
         seen.writes.acknowledged += 1;
-        match read_back(request, body) {
+        match read_back(request, number, body) {
             Some(read) => {
                 let thing = seen.things.add((request, number), read.clone(), visit);
                 self.send(index, &read, Purpose::Then(index, thing), step);

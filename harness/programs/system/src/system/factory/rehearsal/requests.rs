@@ -363,7 +363,7 @@ impl Rehearsal<'_, '_> {
                 );
                 Failure { text, is_of_server: false }
             };
-            let read = read_back(request, &answers[0].body).ok_or_else(lacks);
+            let read = read_back(request, self.number, &answers[0].body).ok_or_else(lacks);
             self.created.extend(read.iter().map(|read| (visit.written, self.number, read.clone())));
             match read.and_then(|read| self.judged(&visit.entry, &read, 300)) {
                 Ok(answer) => answers.push(answer),

@@ -1,0 +1,96 @@
+//! Follows the one value that each write of a request replaces. The next write would hide its loss, so users read it first.
+
+use super::requests::repeats;
+
+#[derive(Clone, Default)]
+pub(super) struct Replaced {
+    /// The writes of which a read may show one. A write that has failed can take effect at any time.
+    possible: Vec<Write>,
+    trust: Trust,
+}
+
+#[derive(Clone)]
+struct Write {
+    number: u64,
+    values: Vec<String>,
+    is_acknowledged: bool,
+}
+
+#[derive(Clone, Copy, Default, PartialEq)]
+enum Trust {
+    #[default]
+    Unread,
+    /// The read after a write has shown its value.
+    Stored,
+    /// So has the read before the next write.
+    Lasting,
+    /// That read has not, so the value expires, or other requests change it.
+    Fleeting,
+}
+
+impl Write {
+    fn is_in(&self, body: &[u8]) -> bool {
+        self.values.iter().any(|it| repeats(body, it))
+    }
+}
+
+impl Replaced {
+    pub(super) fn add(&mut self, number: u64, values: Vec<String>) {
+        self.possible.push(Write { number, values, is_acknowledged: false });
+    }
+
+    pub(super) fn acknowledge(&mut self, number: u64) {
+        self.possible.iter_mut().filter(|it| it.number == number).for_each(|it| it.is_acknowledged = true);
+    }
+
+    /// Takes the read after a write. No other write or read may be open.
+    pub(super) fn note_read(&mut self, body: &[u8]) {
+        let Some(last) = self.possible.last().filter(|it| it.is_in(body)).map(|it| it.number) else { return };
+        self.possible.retain(|it| !it.is_acknowledged || it.number == last);
+        if self.trust == Trust::Unread {
+            self.trust = Trust::Stored;
+        }
+    }
+
+    pub(super) const fn is_read_first(&self) -> bool {
+        matches!(self.trust, Trust::Stored | Trust::Lasting)
+    }
+
+    /// Whether a later read shows that it is gone. `body` is empty after a 404.
+    pub(super) fn is_missing_in(&mut self, body: &[u8]) -> bool {
+        let is_there = self.possible.iter().any(|it| it.is_in(body));
+        if self.trust == Trust::Stored {
+            self.trust = if is_there { Trust::Lasting } else { Trust::Fleeting };
+        }
+        self.trust == Trust::Lasting && !is_there
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn written(reads: [&str; 2]) -> Replaced {
+        let mut replaced = Replaced::default();
+        for (number, read) in (1..).zip(reads) {
+            replaced.add(number, vec![format!("v{number}")]);
+            replaced.acknowledge(number);
+            replaced.note_read(format!("v{number}").as_bytes());
+            replaced.is_missing_in(read.as_bytes());
+        }
+        replaced
+    }
+
+    #[test]
+    fn a_read_shows_the_last_value_or_one_that_has_failed() {
+        let mut replaced = written(["v1", "v2"]);
+        replaced.add(3, vec!["v3".to_owned()]);
+        let missing = ["", "v1", "v2", "v3"].map(|it| replaced.is_missing_in(it.as_bytes()));
+        assert_eq!(missing, [true, true, false, false]);
+    }
+
+    #[test]
+    fn a_value_that_never_lasts_is_not_missed() {
+        assert!(!written(["other", "v2"]).is_missing_in(b""));
+    }
+}
