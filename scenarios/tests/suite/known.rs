@@ -40,6 +40,12 @@ fn a_known_failure_is_counted_apart() {
 }
 
 #[test]
+fn a_check_that_a_known_failure_stops_in_every_run_is_undecided() {
+    let report = run(&with_known(STALE), "run mine.toml --seeds 135..136", 3);
+    assert!(report.contains("has violated `linearizable` in every run"), "{report}");
+}
+
+#[test]
 fn an_entry_that_does_not_match_hides_nothing_and_is_reported() {
     for entry in [STALE.replace("had been", "never"), STALE.replace("linearizable", "recovers")] {
         let report = run(&with_known(&entry), "run mine.toml --seeds 134..136 --no-shrink", 1);

@@ -92,6 +92,7 @@ signs! {
         Standstill "standstill",
         EarlyClients "early-clients",
         OutdatedPlan "outdated-plan",
+        AlwaysKnown "always-known",
     ]
     Figure: [
         ExcusedExit "excused-exit",

@@ -1,11 +1,12 @@
 //! Takes the violations and doubts that a scenario lists as known out of the verdicts of a run, and counts them.
 //!
-//! Most checks report only their first violation. A known failure can then hide a later one of the same check, so such a run is never
-//! called ok. Most checks of programs judge each event alone.
+//! Most checks report only their first violation. A known failure can then hide a later one of the same check, so a sweep needs runs
+//! without it. Most checks of programs judge each event alone.
 
 use std::cell::LazyCell;
 
 use stormglass_core::coverage::Coverage;
+use stormglass_core::finding::Sign;
 use stormglass_core::id::Address;
 use stormglass_core::sorted::{SortedMap, SortedSet};
 use stormglass_core::time::{Duration, Time};
@@ -42,6 +43,19 @@ pub(crate) fn remove(trial: &Trial, judged: &mut JudgedRun) {
     for (index, entry) in trial.setup.known.iter().enumerate() {
         let is_shown = known.contains(&Some(index));
         Coverage::new(KNOWN, u64::from(!is_shown), u64::from(is_shown)).add_to(&entry.label, counts);
+    }
+    let checks = SortedSet::from_iter(trial.setup.known.iter().map(|it| &it.check[..]));
+    let stops = |check: &&str| {
+        !trial.system.facts().has_operating_system || trial.setup.subject.judges.contains(check)
+    };
+    for check in checks.into_iter().filter(stops) {
+        let is_hiding = |(verdict, known): (&Verdict, &Option<usize>)| {
+            known.is_some() && verdict.violation().is_some_and(|it| it.check == check)
+        };
+        let text = format!(
+            "a known failure has violated `{check}` in every run, and hides its later violations; run more seeds, or leave out the faults that cause it"
+        );
+        Sign::AlwaysKnown.note(check, text).add_unless(!verdicts.iter().zip(&known).any(is_hiding), counts);
     }
     // A service that a known failure keeps down cannot be read at the end either. That is no further finding.
     let is_down = known.iter().flatten().any(|&index| trial.setup.known[index].check.ends_with("recovers"));
