@@ -140,9 +140,9 @@ alerts-test:
 
 # Runs some scenarios of each real server, and the longer tests of programs and images. Unpacks the servers into the cache, and starts no service.
 [group('test')]
-servers-test $STORMGLASS_PACKAGES=packages:
-    .ci/tools packages servers npm gdb tshark registry
-    STORMGLASS_TOOLS="$PWD/target/tools" cargo test --workspace --test suite -- --ignored servers:: images:: boots:: maelstrom:: weak:: thin_workloads:: docs::the_guide_to_ kept_failures::quick_ --skip images::outages:: --skip no_sabotaged_stack_passes_in_any_mode
+servers-test *options:
+    STORMGLASS_PACKAGES={{quote(packages)}} .ci/tools packages servers npm gdb tshark registry
+    STORMGLASS_PACKAGES={{quote(packages)}} STORMGLASS_TOOLS="$PWD/target/tools" cargo test --workspace --test suite -- --ignored servers:: images:: boots:: maelstrom:: weak:: thin_workloads:: docs::the_guide_to_ kept_failures::quick_ --skip images::outages:: --skip no_sabotaged_stack_passes_in_any_mode {{options}}
 
 # Builds the images of an ordinary stack, and finds its seven bugs: `just orders driven.toml`. Needs Debian 12.
 [group('test')]

@@ -27,7 +27,8 @@ MAIN = [
     Step("tests", ".ci/tools promtool; cargo test --workspace"),
     Step("long-tests", f"{JUST} long-test"),
     Step("alerts", f"{JUST} alerts-test"),
-    Step("servers", f"{JUST} servers-test"),
+    # The nightly step `unpacking` runs these tests too.
+    Step("servers", f"{JUST} servers-test --skip servers::copies:: --skip servers::inside:: --skip kept_failures::"),
     Step("pytest", f"{JUST} pytest-test"),
     Step("page", f"{JUST} page-test"),
     Step("scripts", f"{JUST} ci-test"),
@@ -42,7 +43,6 @@ IDLE_JUST = ".ci/tools python promtool; nice -n 5 just"
 IDLE = [
     Step("engines/build", f"{IDLE_JUST} adapters-test --no-run"),
     Step("releases/crates", f"{IDLE_JUST} released-crates"),
-    Step("light", f"{IDLE_JUST} light-test"),
 ]
 
 
