@@ -1,5 +1,6 @@
 //! The figures of several scenarios side by side: as text, as JSON, and as a page with charts.
 
+mod conclusion;
 mod tables;
 mod text;
 mod json;

@@ -111,7 +111,9 @@ impl Compare {
             figures.0.extend(tally.figures.clone().0);
             Variant { label, scenario, seeds, tally, figures, replay: app.line(&format!("replay {called}")) }
         });
-        let title = format!("Comparison of {}{}", self.scenarios.join(", "), grid.describe());
+        // Commas join the files of one stack.
+        let names = Vec::from_iter(self.scenarios.iter().map(|it| it.replace(',', " + ")));
+        let title = format!("Comparison of {}{}", names.join(", "), grid.describe());
         let mut comparison = Comparison { title, variants: variants.collect() };
         // Only now all names of figures are known. A wrong one must not cost the results.
         let selected = self.select_figures(&mut comparison);

@@ -8,7 +8,7 @@ use crate::table::filled_columns;
 const WIDTH: usize = 150;
 
 impl Comparison {
-    /// The tables of figures, then the result of each variant and its failures. There is no newline at the end.
+    /// The conclusion, the tables of figures, then the result of each variant and its failures. There is no newline at the end.
     #[must_use]
     pub fn text(&self) -> String {
         let about = match self.about() {
@@ -22,6 +22,8 @@ impl Comparison {
             }
         };
         let mut parts = vec![format!("{}{about}", self.title)];
+        let conclusion = self.conclusion();
+        parts.extend((!conclusion.is_empty()).then(|| format!("Conclusion\n {}", conclusion.join("\n "))));
         for table in tables::means(self) {
             // Many variants with few figures fit better with a row for each variant.
             let layouts = [wrapped(&table), wrapped(&transposed(&table))];

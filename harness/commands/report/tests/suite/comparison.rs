@@ -47,6 +47,21 @@ fn wrong_predictions_and_broken_bounds_are_marked() {
 }
 
 #[test]
+fn the_conclusion_ranks_only_beyond_the_noise() {
+    let figures = |wait: [f64; 2], errors: [f64; 2]| {
+        [wait.map(|it| Figure::count("wait", it)), errors.map(|it| Figure::count("errors", it))].concat()
+    };
+    let variants = vec![
+        variant("a", "store", &figures([10.0, 10.1], [1.0, 9.0])),
+        variant("b", "store", &figures([11.0, 11.1], [2.0, 12.0])),
+        variant("c", "store", &figures([50.0, 50.1], [3.0, 15.0])),
+    ];
+    let text = Comparison { title: String::new(), variants }.text();
+    let expected = "wait: lowest with \"a\" and \"b\"; highest with \"c\"\n errors: the differences are within the noise";
+    assert!(text.contains(expected), "{text}");
+}
+
+#[test]
 fn charts_draw_means_predictions_and_bounds_on_one_axis() {
     let page = comparison().html();
     for mark in [r#""mean" cx="75.00%""#, r#""predicted" cx="25.00%""#, r#""bound" x1="100.00%""#] {
