@@ -275,7 +275,7 @@ fn of_workload(op: Op, workload: WorkloadKind, path: &str) -> Result<Op, Problem
 
 fn observe(run: &mut dyn Simulation) -> Option<Observed> {
     let fault = run.injected_faults().iter().find(|it| !it.on.is_empty());
-    let fault = (fault.map(|it| it.at), fault.iter().flat_map(|it| &it.on).copied().collect());
+    let fault = (fault.map(|it| (it.at, it.until)), fault.iter().flat_map(|it| &it.on).copied().collect());
     let run =
         run.as_any_mut()?.downcast_mut::<Rewinding>()?.expose()?.downcast_mut::<MonitoredRun<Programs>>()?;
     Observed::of(&mut Director::<Programs>::of(run.world_mut()), fault)

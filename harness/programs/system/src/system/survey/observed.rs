@@ -23,6 +23,8 @@ pub(crate) struct Observed {
     pub(super) services: Vec<usize>,
     /// When the first fault began.
     pub(super) fault: Option<Time>,
+    /// When it ended.
+    pub(super) fault_end: Option<Time>,
     /// The nodes that it has hit.
     pub(super) victims: Vec<Address>,
 }
@@ -31,7 +33,7 @@ impl Observed {
     /// `None` if the run is not one of a stack.
     pub(crate) fn of<S: HostSystem<Node = ProgramNode, Client = AnyClient>>(
         world: &mut Director<'_, S>,
-        (fault, victims): (Option<Time>, Vec<usize>),
+        (fault, victims): (Option<(Time, Option<Time>)>, Vec<usize>),
     ) -> Option<Observed> {
         let state = world.commons().state::<ClusterState>().stack.as_deref()?.clone();
         // Minimizing can remove the host of the users.
@@ -49,6 +51,7 @@ impl Observed {
             .filter_map(|host| member.layout.cluster.nodes().get(host))
             .map(|&it| it.into())
             .collect();
-        Some(Observed { member, state, findings, visits, services, fault, victims })
+        let (fault, fault_end) = (fault.map(|it| it.0), fault.and_then(|it| it.1));
+        Some(Observed { member, state, findings, visits, services, fault, fault_end, victims })
     }
 }

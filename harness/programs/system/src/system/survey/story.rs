@@ -32,6 +32,9 @@ pub(super) fn of_experiment(run: &Observed, title: &str, verdict: &Verdict) -> L
         lines.partition_point(|(at, _)| *at < fault),
         (fault, format!("fault: {}", title.replace('`', ""))),
     );
+    if let Some(end) = run.fault_end.filter(|&it| fault + SOON <= it && it <= until) {
+        lines.insert(lines.partition_point(|(at, _)| *at < end), (end, "the fault ends".to_owned()));
+    }
     let end = lines.last().map_or(fault, |(at, _)| *at);
     if let Some(violation) = verdict.violation() {
         let texts = [&violation.summary].into_iter().chain(&violation.evidence);
@@ -56,7 +59,8 @@ pub(crate) fn of_run(run: &Observed, until: Time) -> Lines {
     lines.extend(folded(&Vec::from_iter(calls.iter().filter(is_later).copied()), member));
     lines.extend(happenings(run, fault..until, &involved, hit.and_then(|it| it.ended).unwrap_or(fault)));
     lines.sort_by_key(|(at, _)| *at);
-    let end = lines.last().map_or(fault, |(at, _)| fault.max(*at));
+    let last_request = calls.iter().filter(|it| is_outer(it, member)).filter_map(|it| it.ended);
+    let end = last_request.chain(lines.last().map(|(at, _)| *at)).fold(fault, Time::max);
     lines.extend(
         run.findings.measured.iter().filter(|_| until == Time::MAX).flat_map(outcome).map(|text| (end, text)),
     );
@@ -230,7 +234,10 @@ fn folded(calls: &[&Call], member: &Member) -> Lines {
             )
         }
     };
-    kinds.iter().take(REQUESTS).map(text).collect()
+    let left_out = kinds.iter().skip(REQUESTS).flat_map(|(_, own)| own).filter(|it| it.failure().is_some());
+    let first = left_out.clone().map(|it| it.began).min();
+    let rest = first.map(|at| (at, format!("further failed requests of other kinds: {}", left_out.count())));
+    kinds.iter().take(REQUESTS).map(text).chain(rest).collect()
 }
 
 fn line(call: &Call, member: &Member) -> String {
@@ -244,7 +251,8 @@ fn way(from: Address, to: Address, member: &Member) -> String {
 fn result(call: &Call) -> String {
     let waited = call.ended.map(|at| at.since(call.began)).filter(|it| it.as_millis() >= 500);
     let waited = waited.map(|it| format!(" after {}", it.rough())).unwrap_or_default();
-    let body = call.body().map(|body| format!(" {body}")).unwrap_or_default();
+    let quote = |body: &str| if body.starts_with(|it: char| it.is_ascii_digit()) { "\"" } else { "" };
+    let body = call.body().map(|body| format!(" {0}{body}{0}", quote(&body))).unwrap_or_default();
     match (call.ending, call.status()) {
         (Ending::Answered, Some(status)) => format!("{status}{body}{waited}"),
         (Ending::Answered, None) => call.error().unwrap_or_else(|| "answered".to_owned()) + &waited,
