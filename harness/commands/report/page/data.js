@@ -57,7 +57,7 @@ function linkOperations({ events, operations, members }) {
 }
 
 // Creates the list of messages: one for each delivery and each loss, and one for each send event without either. The fate of a message
-// is a category: delivered, duplicate, corrupted, not delivered, or lost with a reason.
+// is a category: delivered, duplicate, corrupted, forged, not delivered, or lost with a reason.
 function messagesOf({ events, text, end, incident }) {
   const kindOf = (name) => events.kinds.indexOf(name);
   const [send, deliver, drop] = ["send", "deliver", "drop"].map(kindOf);
@@ -70,10 +70,18 @@ function messagesOf({ events, text, end, incident }) {
   const list = [];
   const of = new Int32Array(events.count).fill(-1);
   const firstOf = new Int32Array(events.count).fill(-1);
+  // A fault can answer in the name of the receiver, and reset both ends.
+  const answers = events.kind.reduce((all, kind, event) => {
+    if (kind === deliver && events.address[event] !== events.peer[events.parent[event]]) all.push(event);
+    return all;
+  }, []);
+  const answered = new Set(answers.map((event) => events.parent[event]));
   const fateOf = (event, sent) => {
     if (events.kind[event] === drop) return category(`lost: ${text(event)}`, "lost");
+    const isSame = events.text[event] === events.text[sent];
+    if (!isSame && answered.has(sent)) return category("forged by a fault", "odd");
     if (firstOf[sent] >= 0) return category("duplicate", "odd");
-    return events.text[event] === events.text[sent] ? 0 : category("corrupted", "odd");
+    return isSame ? 0 : category("corrupted", "odd");
   };
   for (let event = 0; event < events.count; event++) {
     if (events.kind[event] !== deliver && events.kind[event] !== drop) continue;
@@ -99,6 +107,7 @@ function excerptIn({ excerpts }, time) {
 
 function messageColumns(list, events, endOfRecords) {
   const column = (of) => Float64Array.from(list, of);
+  const isDelivered = ({ arrival }) => events.kinds[events.kind[arrival]] === "deliver";
   const times = list.filter(({ arrival, send, fate }) => fate === 0 && events.at[arrival] > events.at[send])
     .slice(0, 2000).map(({ arrival, send }) => events.at[arrival] - events.at[send]).sort((one, other) => one - other);
   const typicalLatency = times[times.length >> 1] ?? 5e6;
@@ -110,8 +119,8 @@ function messageColumns(list, events, endOfRecords) {
     send: Int32Array.from(list, (message) => message.send),
     arrival: Int32Array.from(list, (message) => message.arrival),
     fate: Uint8Array.from(list, (message) => message.fate),
-    from: Int32Array.from(list, (message) => events.address[message.send]),
-    to: Int32Array.from(list, (message) => events.peer[message.send]),
+    from: Int32Array.from(list, (message) => (isDelivered(message) ? events.peer[message.arrival] : events.address[message.send])),
+    to: Int32Array.from(list, (message) => (isDelivered(message) ? events.address[message.arrival] : events.peer[message.send])),
     begin: column((message) => events.at[message.send]),
     until: column((message) => (message.arrival < 0 ? endOfRecords(events.at[message.send]) : events.at[message.arrival])),
   };

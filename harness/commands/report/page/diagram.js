@@ -57,6 +57,17 @@ function drawSelected(context) {
   }
 }
 
+// Scrolls the page to the diagram, and further to the lane of the selection if the diagram is higher than the window.
+function revealSelection() {
+  drawDiagram();
+  const { selected } = view;
+  const lane = plan.lanes.get(selected?.member ?? run.events.address[eventOf(selected)]);
+  const { top, bottom } = diagram.getBoundingClientRect();
+  const [high, low] = lane ? [top + lane.top, top + lane.top + lane.height] : [top, top + plan.faultTop + ROWS.node];
+  if (high >= 0 && low <= innerHeight && (bottom <= innerHeight || top < innerHeight / 3)) return;
+  scrollBy(0, Math.max(top - 8, (high + low) / 2 - innerHeight * 0.7));
+}
+
 function drawHint(context, { x, y, text }) {
   context.font = FONT;
   context.textBaseline = "middle";

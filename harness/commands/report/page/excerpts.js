@@ -1,7 +1,8 @@
 // The page of a long run has the messages of some times only. This file shows which ones, and the command that records others.
 
-// The diagram shows about this many events on each side of a moment.
+// The diagram shows about this many events on each side of a moment, and of a single event.
 const NEARBY_EVENTS = 150;
+const FEW_EVENTS = 20;
 
 function buildExcerpts() {
   const { excerpts, sent } = run.incident;
@@ -26,13 +27,16 @@ function showCommand() {
 }
 
 // Shows the events around a time, few enough to be legible.
-function showAround(time) {
+function showAround(time, nearby = NEARBY_EVENTS) {
   const { at, count } = run.events;
   if (!isRecorded(time) || count === 0) return setRange(time - SECOND, time + SECOND);
   const [from, to] = excerptIn(run.incident, time) ?? [0, run.end];
   const event = firstEventAt(time);
-  const [first, last] = [at[Math.max(0, event - NEARBY_EVENTS)], at[Math.min(count - 1, event + NEARBY_EVENTS)]];
-  setRange(Math.min(Math.max(from, first), time - 1e6), Math.max(Math.min(to, last), time + 1e6));
+  const [first, last] = [at[Math.max(0, event - nearby)], at[Math.min(count - 1, event + nearby)]];
+  // A long silence on one side would squeeze a burst on the other.
+  const reach = Math.max(Math.min(time - first, last - time) * 4, run.messages.typicalLatency * 4, 1e5);
+  const [before, after] = [time - Math.max(from, first), Math.min(to, last) - time].map((side) => Math.min(Math.max(side, reach / 8), reach));
+  setRange(time - before, time + after);
 }
 
 // Covers the lanes between excerpts, so that they do not look like a time without messages.

@@ -27,30 +27,35 @@ function buildFilters() {
     .map(([kind, text]) => chip(text, view.hiddenCategories, kind));
   if (run.operations.length) kinds.push(chip("operations", view.hiddenCategories, "operation", "ok"));
   const searchText = element("input", {
-    type: "search", placeholder: "text in a message", "aria-label": "Show only events that contain this text",
+    type: "search", value: view.searchText, placeholder: "text in a message", "aria-label": "Show only events that contain this text",
     oninput: (event) => {
       view.searchText = event.target.value.trim().toLowerCase();
       refilter();
     },
   });
-  filters.append(
+  filters.replaceChildren(
     group("nodes and clients", members), group("messages", fates), group("events", kinds), group("text", [searchText]),
     group("time, s", [timeBox("from"), "–", timeBox("to")]),
   );
+  paintDots();
+  showTimes();
+}
+
+function watchFilters() {
   filters.addEventListener("submit", (event) => event.preventDefault());
   onChange((what) => {
     if (what & CHANGES.theme) paintDots();
     if (what & CHANGES.range) showTimes();
   });
-  paintDots();
 }
 
 function timeBox(which) {
   return element("input", {
-    type: "text", class: "time", inputmode: "decimal", "aria-label": `${which}, in seconds`, id: `time-${which}`,
+    type: "text", class: "time", "aria-label": `${which}, in seconds or with a unit`, id: `time-${which}`,
     onchange: (event) => {
-      const time = Number(event.target.value.replace("s", "").trim()) * SECOND;
-      if (Number.isNaN(time)) return showTimes();
+      const time = parseTime(event.target.value);
+      event.target.setCustomValidity(Number.isNaN(time) ? "Write a time such as 1.5, 250ms or 1h5min." : "");
+      if (!event.target.reportValidity()) return;
       if (which === "from") setRange(time, Math.max(view.to, time + SHORTEST));
       else setRange(Math.min(view.from, time - SHORTEST), time);
     },
@@ -61,7 +66,9 @@ function showTimes() {
   const decimals = Math.min(9, Math.max(3, 3 - Math.floor(Math.log10((view.to - view.from) / SECOND))));
   for (const which of ["from", "to"]) {
     const box = document.getElementById(`time-${which}`);
-    if (document.activeElement !== box) box.value = (view[which] / SECOND).toFixed(decimals);
+    if (document.activeElement === box) continue;
+    box.value = (view[which] / SECOND).toFixed(decimals);
+    box.setCustomValidity("");
   }
 }
 

@@ -19,6 +19,13 @@ function formatTime(time, decimals = 6) {
   return parts.join(" ");
 }
 
+// Reads `1.5` as seconds, and `250ms` or `1 h 5 min` by their units. Anything else is NaN.
+function parseTime(text) {
+  const units = { ns: 1, us: 1e3, µs: 1e3, ms: 1e6, s: SECOND, "": SECOND, min: MINUTE, h: HOUR, d: DAY };
+  const parts = text.replaceAll(" ", "").split(/(?<=[a-z])(?=\d)/).map((part) => part.match(/^(-?[\d.]+)([a-zµ]*)$/));
+  return parts.reduce((sum, part) => sum + Number(part?.[1]) * units[part?.[2]], 0);
+}
+
 function formatSpan(span) {
   const size = Math.abs(span);
   if (size >= MINUTE || size === 0) return (span < 0 ? "-" : "") + formatTime(size, 0);

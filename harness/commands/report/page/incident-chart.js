@@ -105,8 +105,14 @@ function drawScales(context, grid) {
 
 const latencyY = (micros, bottom) => bottom - (Math.max(0, Math.log10(micros) - decades[0]) / (decades[1] - decades[0])) * STRIPS.latency;
 
+// A request that waits for the end of an outage succeeds, so the chart of success alone can hide one.
+function outagesOf(name) {
+  const { services, regions } = run.incident;
+  return services.find(({ region }) => region === (regions.length > 1 ? name : null))?.outages ?? [];
+}
+
 // Failures are drawn last and at least two pixels large, so that a single one stays visible in a long run.
-function drawRegion(context, grid, { requests, failed, p50, p99 }, top) {
+function drawRegion(context, grid, { name, requests, failed, p50, p99 }, top) {
   const edge = (index) => Math.round(grid.x(index * run.incident.width));
   const shown = [...requests.keys()].filter((index) => requests[index] > 0 && edge(index + 1) >= STRIPS.gutter && edge(index) <= grid.width);
   const fill = (index, y, height, least) => context.fillRect(edge(index), y, Math.max(edge(index + 1) - edge(index), least), height);
@@ -114,12 +120,17 @@ function drawRegion(context, grid, { requests, failed, p50, p99 }, top) {
   shown.forEach((index) => fill(index, top, STRIPS.success, 1));
   context.fillStyle = colour("down");
   for (const index of shown.filter((index) => failed[index] > 0)) fill(index, top, Math.max((STRIPS.success * failed[index]) / requests[index], 2), 2);
+  context.fillStyle = colour("violation");
+  for (const [from, until] of outagesOf(name)) context.fillRect(grid.x(from), top + STRIPS.success + 2, Math.max(grid.x(until) - grid.x(from), 2), 6);
   const bottom = top + STRIPS.success + STRIPS.gap + STRIPS.latency;
   for (const [values, tone] of [[p99, "fail"], [p50, "accent"]]) {
     context.fillStyle = colour(tone);
     for (const index of shown.filter((index) => values[index] !== null)) fill(index, latencyY(values[index], bottom) - 1, 2, 2);
   }
 }
+
+// The labels that are drawn, to find the one under the pointer.
+let stepLabels = [];
 
 function drawSteps(context, grid) {
   context.fillStyle = colour("fault");
@@ -130,6 +141,7 @@ function drawSteps(context, grid) {
   for (const { at, kind } of shown.length <= MOST_LINES ? shown : []) strokeLine(context, grid.x(at), grid.row(kind), grid.x(at), grid.bottom, toneOf(kind), 1);
   context.globalAlpha = 1;
   context.font = SMALL;
+  stepLabels = [];
   for (const kind of stepKinds) {
     const row = shown.filter((step) => step.kind === kind);
     for (const [place, { at, text }] of row.entries()) {
@@ -139,15 +151,19 @@ function drawSteps(context, grid) {
       context.arc(x, y, 4.5, 0, 7);
       context.fill();
       const room = (place + 1 < row.length ? grid.x(row[place + 1].at) : grid.width) - x - 16;
-      if (room > 50) write(context, cut(context, text, room), x + 8, y, "ink");
+      if (room <= 50) continue;
+      const label = cut(context, text, room);
+      write(context, label, x + 8, y, "ink");
+      stepLabels.push({ step: row[place], box: [x, y - 6, x + 8 + measured(context, label), y + 6] });
     }
   }
 }
 
-// The nearest mark under the pointer.
+// The nearest mark under the pointer, or the one whose label is there.
 function stepAt(grid, { x, y }) {
   const away = (step) => Math.abs(grid.x(step.at) - x);
-  return visibleSteps().filter((step) => away(step) < 7 && Math.abs(grid.row(step.kind) - y) < 9).sort((one, other) => away(one) - away(other))[0];
+  return visibleSteps().filter((step) => away(step) < 7 && Math.abs(grid.row(step.kind) - y) < 9).sort((one, other) => away(one) - away(other))[0]
+    ?? stepLabels.find(({ box }) => inside(box, x, y))?.step;
 }
 
 // The mark under the pointer, or else the numbers of its interval.
@@ -159,7 +175,9 @@ function readingAt(grid, pointer) {
   if (!region) return formatTime(grid.time(pointer.x), 3);
   const index = Math.floor(grid.time(pointer.x) / width);
   const [requests, failed, p50, p99] = [region.requests, region.failed, region.p50, region.p99].map((column) => column[index]);
-  const where = `${clientsOf(region.name)}, ${formatSpan(width)} from ${formatTime(index * width, width < SECOND ? 3 : 0)}`;
+  const outage = outagesOf(region.name).find(([from, until]) => from <= grid.time(pointer.x) && grid.time(pointer.x) <= until);
+  const where = `${clientsOf(region.name)}, ${formatSpan(width)} from ${formatTime(index * width, width < SECOND ? 3 : 0)}`
+    + (outage ? `, in an outage of ${formatSpan(outage[1] - outage[0])}` : "");
   if (!requests) return `${where}: no requests that count`;
   const latency = p50 === null ? "" : `; median ${formatSpan(p50 * 1e3)}, p99 ${formatSpan(p99 * 1e3)}`;
   return `${where}: ${formatCount(requests - failed)} of ${formatCount(requests)} requests succeeded${latency}`;

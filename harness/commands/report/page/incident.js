@@ -10,6 +10,8 @@ function showView(shown) {
   changed(CHANGES.filter);
 }
 
+const shownView = () => (ids("messages").hidden ? "incident" : "messages");
+
 function buildIncident() {
   const { opens, regions, marks, width, remarks } = run.incident;
   if (regions.length + marks.length + remarks.length === 0) return;
@@ -33,6 +35,7 @@ function setLens(from, to) {
   lens.to = Math.max(Math.min(run.end, to), lens.from + 1e6);
   drawIncident();
   drawStepTable();
+  saveAddressSoon();
 }
 
 // Groups of marks that are too close to tell apart in the whole run, without those of the start-up.
@@ -96,16 +99,15 @@ function describeHosts({ hosts }) {
 }
 
 function showMessagesOf({ at, hosts, fault, kind, text }) {
-  showView("messages");
-  showAround(at);
   const events = [];
   for (let event = firstEventAt(at); run.events.at[event] === at; event++) {
     if (kindOf(event) === "event" && run.events.address[event] === hosts[0]) events.push(event);
   }
   const event = events.find((event) => run.text(event) === text) ?? events[0];
-  select(fault >= 0 ? { fault } : kind === "violation" ? violationSelection() : event >= 0 ? { event } : null);
-  diagram.focus({ preventScroll: true });
-  ids("views").scrollIntoView();
+  jump(() => {
+    showAround(at);
+    select(fault >= 0 ? { fault } : kind === "violation" ? violationSelection() : event >= 0 ? { event } : null);
+  });
 }
 
 // Dragging zooms in. A click shows the messages of a mark or a moment.

@@ -33,15 +33,16 @@ function listRow(event) {
   const what = kindOf(event) === "send" ? `sends to ${name(peer[event])},${fate}`
     : kindOf(event) === "deliver" ? `receives from ${name(peer[event])}`
     : kindOf(event) === "drop" ? `to ${name(peer[event])}` : kindOf(event);
-  const jump = element("button", { type: "button", onclick: () => select({ event }) }, formatTime(at[event]));
+  // The keys `n` and `p` reach these events, so Tab passes them.
+  const time = element("button", { type: "button", tabindex: "-1", onclick: () => jump(() => select({ event })) }, formatTime(at[event]));
   return element("tr", { class: view.selected?.event === event ? "here" : null },
-    element("td", {}, jump), element("td", {}, address[event] < 0 ? "" : name(address[event])), element("td", {}, what),
+    element("td", {}, time), element("td", {}, address[event] < 0 ? "" : name(address[event])), element("td", {}, what),
     element("td", { class: "text" }, element("span", {}, run.text(event))));
 }
 
 function drawFaultTable() {
   const rows = run.faults.map((fault, index) => element("tr", {},
-    element("td", {}, element("button", { type: "button", onclick: () => goToFault(index) }, formatTime(fault.at, 3))),
+    element("td", {}, element("button", { type: "button", onclick: () => jump(() => goToFault(index)) }, formatTime(fault.at, 3))),
     element("td", {}, fault.until > fault.at ? formatSpan(fault.until - fault.at) : "–"),
     element("td", {}, fault.plan), element("td", {}, fault.on.map(name).join(" ") || "none"), element("td", {}, fault.effect)));
   const head = element("tr", {}, ...["start", "duration", "fault", "targets", "effect"].map((text) => element("th", { scope: "col" }, text)));
@@ -51,7 +52,6 @@ function drawFaultTable() {
 }
 
 function goToFault(index) {
-  showView("messages");
   const fault = run.faults[index];
   const room = Math.max((fault.until - fault.at) * 0.3, 20e6);
   if (run.incident.excerpts) showAround(fault.at);

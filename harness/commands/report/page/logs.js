@@ -21,13 +21,8 @@ function drawLogs() {
   const after = (time) => firstIndex(found.length, (index) => at[found[index]] >= time);
   const first = Math.max(0, after((run.violated ?? 0) + 1) - LOG_LINES_SHOWN);
   const shown = found.slice(first, first + LOG_LINES_SHOWN);
-  const jump = (event) => () => {
-    showView("messages");
-    goTo(event);
-    ids("stage").scrollIntoView({ block: "nearest" });
-  };
   const rows = shown.map((event) => element("tr", {},
-    element("td", {}, element("button", { type: "button", onclick: jump(event) }, formatTime(at[event], 3))),
+    element("td", {}, element("button", { type: "button", onclick: () => jump(() => showSelection({ event }, at[event])) }, formatTime(at[event], 3))),
     element("td", {}, name(address[event])), element("td", {}, run.text(event))));
   const part = shown.length < found.length ? `${shown.length} of ${formatCount(found.length)} lines; filter to see the others.` : `${found.length} of ${formatCount(logEvents.length)} lines match.`;
   ids("log-count").textContent = run.incident.excerpts ? `${part} The page has only those of its recorded times.` : part;

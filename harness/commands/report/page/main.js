@@ -1,53 +1,21 @@
-// Initializes the page: buttons, keys, the theme, the legend and the first view.
+// Initializes the page: buttons, the theme, the legend and the first view.
 
 const actions = { "to-violation": showViolation, "to-whole": showWhole, "zoom-in": () => zoom(0.5), "zoom-out": () => zoom(2) };
 for (const [id, action] of Object.entries(actions)) ids(id).addEventListener("click", action);
 ids("to-violation").hidden = violationSpan() === null;
 
-const keys = {
-  ArrowLeft: () => pan(-0.15), ArrowRight: () => pan(0.15), ArrowUp: () => zoom(0.7), ArrowDown: () => zoom(1.4),
-  "+": () => zoom(0.6), "=": () => zoom(0.6), "-": () => zoom(1.6), 0: showWhole, s: showViolation,
-  n: () => stepEvent(1), p: () => stepEvent(-1), u: toCause, Escape: () => select(null),
-  Home: () => setRange(0, view.to - view.from), End: () => setRange(run.end - (view.to - view.from), run.end),
-  Enter: () => ids("panel").focus(),
-};
-
-function toCause() {
-  const event = eventOf(view.selected);
-  const parent = event >= 0 ? run.events.parent[event] : -1;
-  if (parent >= 0) goTo(parent);
-}
-
-for (const canvas of [ids("diagram"), ids("overview")]) {
-  canvas.addEventListener("keydown", (event) => {
-    if (event.ctrlKey || event.metaKey || event.altKey || !keys[event.key]) return;
-    event.preventDefault();
-    keys[event.key]();
-  });
-}
-
-ids("theme").addEventListener("click", () => setTheme(document.documentElement.dataset.theme === "dark" ? "light" : "dark"));
-matchMedia("(prefers-color-scheme: dark)").addEventListener("change", (event) => setTheme(event.matches ? "dark" : "light"));
+ids("theme").addEventListener("click", () => setTheme((chosenTheme = document.documentElement.dataset.theme === "dark" ? "light" : "dark")));
+matchMedia("(prefers-color-scheme: dark)").addEventListener("change", (event) => setTheme(chosenTheme ?? (event.matches ? "dark" : "light")));
 
 for (const button of document.querySelectorAll(".copy")) {
   button.addEventListener("click", async () => {
-    await navigator.clipboard?.writeText(button.dataset.copy).catch(() => {});
-    button.textContent = "copied";
-  });
-}
-
-// A click on a line of the timeline selects the conflicting operation that completed at that time, or else the first event.
-for (const button of document.querySelectorAll(".timeline button")) {
-  const at = Number(button.dataset.at);
-  if (run.end >= MINUTE) button.querySelector("time").textContent = formatTime(at, 3);
-  button.addEventListener("click", () => {
-    showView("messages");
-    const operation = run.operations.find((one) => one.conflicting && (one.until ?? one.at) === at);
-    const span = view.to - view.from;
-    if (at < view.from || at > view.to) setRange(at - span / 2, at + span / 2);
-    select(operation ? { operation: operation.index } : isRecorded(at) ? { event: firstEventAt(at) } : null);
-    ids("diagram").focus({ preventScroll: true });
-    ids("stage").scrollIntoView({ block: "nearest" });
+    try {
+      await navigator.clipboard.writeText(button.dataset.copy);
+      button.textContent = "copied";
+    } catch {
+      getSelection().selectAllChildren(button.previousElementSibling);
+      button.textContent = "selected; copy it with the keyboard";
+    }
   });
 }
 
@@ -73,7 +41,7 @@ function buildLegend() {
     context.strokeRect(1, 2, 24, 10);
   };
   const rows = [
-    [arrow("message", []), "message"], [arrow("lost", []), "lost"], [arrow("odd", [6, 3]), "duplicate, corrupted or not delivered"],
+    [arrow("message", []), "message"], [arrow("lost", []), "lost"], [arrow("odd", [6, 3]), "duplicate, corrupted, forged or not delivered"],
     [(context) => strokeLine(context, 0, 7, 26, 7, "leader", 4), "leader"], [(context) => strokeLine(context, 0, 7, 26, 7, "candidate", 3), "candidate"],
     [(context) => hatch(context, 1, 2, 24, 10), "down"], [bar("fault", "fault-soft"), "active fault"],
     [bar("ok", "ok-soft"), "ok"], [bar("fail", "fail-soft"), "failed"], [bar("info", "info-soft"), "unknown"], [bar("violation", "violation"), "conflicting"],
@@ -83,19 +51,21 @@ function buildLegend() {
 
 refilter();
 buildFilters();
+watchFilters();
 drawFaultTable();
 buildLegend();
 onChange((what) => what & CHANGES.theme && buildLegend());
 new ResizeObserver(() => changed(CHANGES.filter)).observe(ids("stage"));
 document.querySelectorAll("details").forEach((one) => one.addEventListener("toggle", () => changed(CHANGES.filter)));
 drawCharts();
-const timeline = document.querySelector(".timeline");
-if (run.end >= MINUTE) timeline?.classList.add("long");
-// The timeline opens where the failure begins: at its first conflict, or at the decisive moment if that is earlier.
-const opening = [...timeline?.children ?? []].find((line) => line.matches(".conflicting") || Number(line.firstChild.dataset.at) >= (run.decided?.at ?? Infinity));
-if (timeline) timeline.scrollTop = opening ? opening.offsetTop - timeline.firstElementChild.offsetTop : timeline.scrollHeight;
+buildTimeline();
 if (run.violated >= MINUTE) ids("violation-at")?.replaceChildren(formatTime(run.violated, 3));
-document.querySelectorAll('a[href="#diagram"]').forEach((link) => link.addEventListener("click", () => showView("messages")));
+for (const link of document.querySelectorAll('a[href="#diagram"]')) {
+  link.addEventListener("click", (event) => {
+    event.preventDefault();
+    jump(link.id === "violation-at" ? toViolation : () => {});
+  });
+}
 buildExcerpts();
 buildIncident();
 buildLogs();
@@ -103,3 +73,6 @@ if (violationSpan() && isRecorded(violationSpan().to)) showViolation();
 else if (run.incident.excerpts?.length) setRange(...(excerptIn(run.incident, run.faults[0]?.at) ?? run.incident.excerpts[0]));
 else showWhole();
 select(violationSelection());
+loadAddress();
+addEventListener("popstate", loadAddress);
+onChange(saveAddressSoon);

@@ -60,15 +60,15 @@ function messageParts(message) {
   if (arrival[message] >= 0 && until[message] > begin[message]) {
     parts.push(`after ${formatSpan(until[message] - begin[message])}`);
   }
-  const jump = (event, text) => element("button", { type: "button", onclick: () => goTo(event) }, text);
-  const jumps = element("p", {}, jump(send[message], `sent ${formatTime(begin[message], 4)}`), " ");
-  if (arrival[message] >= 0) jumps.append(jump(arrival[message], `${tone === "lost" ? "lost" : "received"} ${formatTime(until[message], 4)}`));
+  const link = (event, text) => element("button", { type: "button", onclick: () => jump(() => goTo(event)) }, text);
+  const jumps = element("p", {}, link(send[message], `sent ${formatTime(begin[message], 4)}`), " ");
+  if (arrival[message] >= 0) jumps.append(link(arrival[message], `${tone === "lost" ? "lost" : "received"} ${formatTime(until[message], 4)}`));
   return [element("p", {}, ...parts), jumps];
 }
 
 function eventList(events, here = -1) {
   const rows = events.map((event) => element("li", { class: event === here ? "here" : null },
-    element("button", { type: "button", class: run.events.at[event] >= MINUTE ? "stacked" : null, onclick: () => goTo(event) },
+    element("button", { type: "button", class: run.events.at[event] >= MINUTE ? "stacked" : null, onclick: () => jump(() => goTo(event)) },
       element("time", {}, formatTime(run.events.at[event], 4)), element("span", {}, short(describe(event), 140)))));
   return element("ol", {}, ...rows);
 }

@@ -144,6 +144,17 @@ function goTo(event) {
   select({ event });
 }
 
+// Selects something, and zooms to it and to its surroundings.
+function showSelection(selected, at) {
+  const operation = run.operations[selected?.operation];
+  const message = run.messages.of[selected?.event];
+  const [from, to] = operation ? [operation.at, operation.until ?? at] : message >= 0 ? [run.messages.begin[message], run.messages.gone[message]] : [at, at];
+  showAround(at, FEW_EVENTS);
+  const margin = (to - from) * 0.2;
+  if (isRecorded(from) && isRecorded(to)) setRange(Math.min(view.from, from - margin), Math.max(view.to, to + margin));
+  select(selected);
+}
+
 // Selects the next visible event in a direction: 1 or -1.
 function stepEvent(direction) {
   const middle = firstEventAt((view.from + view.to) / 2);

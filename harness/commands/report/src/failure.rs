@@ -42,6 +42,8 @@ pub struct Failure<'f> {
     pub keep: Option<&'f str>,
     /// The path of the HTML page, if there is one.
     pub html: Option<&'f str>,
+    /// The name of the overview of its sweep, which is beside that page.
+    pub overview: Option<&'f str>,
 }
 
 impl<'f> Failure<'f> {
@@ -59,6 +61,7 @@ impl<'f> Failure<'f> {
             replay,
             keep: None,
             html: None,
+            overview: None,
         }
     }
 

@@ -32,6 +32,9 @@ pub struct Finding {
     pub first_seed: Option<u64>,
     /// The line that accepts it, if it is a doubt that a project can waive.
     pub known_entry: Option<String>,
+    /// The address of the page that explains it.
+    #[serde(skip)]
+    pub link: Option<String>,
 }
 
 /// What a sweep has found, the most severe first.
@@ -47,7 +50,7 @@ impl Finding {
     /// A finding without an identity and a seed.
     pub fn new(class: Class, check: &str, text: impl Into<String>) -> Finding {
         let (check, text) = (check.to_owned(), text.into());
-        Finding { class, check, finding: None, text, first_seed: None, known_entry: None }
+        Finding { class, check, finding: None, text, first_seed: None, known_entry: None, link: None }
     }
 
     /// Its text on one line, with its seed.
@@ -82,6 +85,14 @@ impl Finding {
 }
 
 impl Findings {
+    /// Gives each finding that has no link the one for its seed.
+    #[cfg(feature = "html")]
+    pub(crate) fn link(&mut self, of_seed: &dyn Fn(u64) -> Option<String>) {
+        for finding in self.list.iter_mut().filter(|it| it.link.is_none()) {
+            finding.link = finding.first_seed.and_then(of_seed);
+        }
+    }
+
     /// The findings of a sweep.
     #[must_use]
     pub fn of(scenario: &Scenario, tally: &Tally) -> Findings {

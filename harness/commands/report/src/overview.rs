@@ -10,6 +10,7 @@ use stormglass_plan::diagnosis::BeyondPromise;
 use stormglass_plan::scenario::Scenario;
 
 use crate::reach::{self, Reached};
+use crate::resilience::Surveyed;
 use crate::result::Tally;
 use crate::{coverage, results};
 
@@ -140,7 +141,8 @@ impl Sweep {
 
     /// Links to its resilience report in the same folder.
     #[doc(hidden)]
-    pub fn add_resilience(&mut self, file: String) {
+    pub fn add_resilience(&mut self, file: String, surveyed: &Surveyed<'_>) {
+        self.findings.link(&|seed| Some(format!("./{file}{}", surveyed.story_link(1, seed)?)));
         self.resilience = Some(file);
     }
 
@@ -157,7 +159,14 @@ impl Sweep {
 
     /// Adds a failing run with the command that replays it. `file` is the name of its page in the same folder, if it has one.
     pub fn add_failure(&mut self, seed: Seed, verdict: &Verdict, replay: String, file: Option<String>) {
+        self.findings.link(&|own| file.as_ref().filter(|_| own == seed.0).map(|file| format!("./{file}")));
         self.failures.push(Failure { seed, verdict: verdict.to_string(), replay, file });
+    }
+
+    /// The seeds that have a page, each with its name.
+    #[must_use]
+    pub fn pages(&self) -> Vec<(Seed, String)> {
+        self.failures.iter().filter_map(|it| Some((it.seed, it.file.clone()?))).collect()
     }
 }
 

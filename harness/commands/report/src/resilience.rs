@@ -30,6 +30,9 @@ pub struct Surveyed<'r> {
     pub replay: String,
     /// The findings of all runs of the stack.
     pub findings: Findings,
+    /// The names of the pages beside its own: the overview, and those of seeds.
+    pub overview: Option<&'r str>,
+    pub pages: Vec<(stormglass_core::random::Seed, String)>,
 }
 
 /// A service with its cells.
@@ -55,7 +58,7 @@ impl<'r> Surveyed<'r> {
         replay: String,
         findings: Findings,
     ) -> Surveyed<'r> {
-        let surveyed = Surveyed { name, resilience, replay, findings };
+        let surveyed = Surveyed { name, resilience, replay, findings, overview: None, pages: Vec::new() };
         let figure = |(text, it): (String, &Experiment)| Finding {
             first_seed: Some(it.seed.0),
             ..Finding::new(Class::Figure, Sign::Outage.name(), text)
@@ -351,6 +354,6 @@ fn story(experiment: &Experiment) -> Vec<(String, &str)> {
         .iter()
         .find(|(_, text)| text.starts_with("fault: "))
         .map_or(0, |(at, _)| at.as_nanos());
-    let time = |at: u64| format!("{:+.3} s", (at as f64 - fault as f64) / 1e9);
+    let time = |at: u64| format!("{:+.3} s", (at as i64 - fault as i64).div_euclid(1_000_000) as f64 / 1e3);
     experiment.story.iter().map(|(at, text)| (time(at.as_nanos()), &text[..])).collect()
 }

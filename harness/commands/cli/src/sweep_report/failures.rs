@@ -25,6 +25,9 @@ use crate::minimizing::{FailureKind, MinimizedRun, Minimizer, shrink_options};
 use crate::single_run::SingleRun;
 use crate::{files, html_page, stop};
 
+/// The name of the page with the overview. That of a failure always ends with its seed.
+pub(super) const OVERVIEW: &str = "overview.html";
+
 /// How many failures are shown if no HTML pages are requested.
 const MAX_SHOWN: usize = 3;
 
@@ -102,6 +105,7 @@ impl FailurePages<'_> {
         // A run that ends its process cannot be drawn.
         let folder =
             self.html.filter(|_| report.verdict.check() != ABORT && (is_early || !stop::is_overdue()));
+        let failure = Failure { overview: Some(OVERVIEW), ..failure };
         let html = folder.map(|folder| self.write_html(result, &failure, (folder, is_early))).transpose()?;
         let failure = Failure { html: html.as_deref(), ..failure };
         let page =

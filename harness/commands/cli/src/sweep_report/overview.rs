@@ -6,14 +6,11 @@ use stormglass_report::needs::beyond_promise;
 use stormglass_report::overview::{Overview, Sweep};
 use stormglass_report::resilience;
 
-use super::failures::FailurePages;
+use super::failures::{FailurePages, OVERVIEW};
 use super::result::SweepResult;
 use crate::exit::UsageError;
 use crate::files;
 use crate::side_failure::SideFailure;
-
-/// The name of the page. That of a failure always ends with its seed.
-const FILE: &str = "overview.html";
 
 /// Writes the overview into the folder that has the pages of the failures, and the resilience reports. Returns their paths.
 ///
@@ -46,17 +43,18 @@ pub(super) fn write(
             // Several Compose files can have one project name.
             let number = if reports.is_empty() { String::new() } else { format!("-{}", reports.len() + 1) };
             let name = format!("resilience{number}.html");
+            let surveyed = surveyed.beside(OVERVIEW, sweep.pages());
             let page = resilience::html(
                 &format!("Resilience of {}", surveyed.name),
                 totals,
                 std::slice::from_ref(&surveyed),
             );
             reports.push(write_page(folder.join(&name), &page)?);
-            sweep.add_resilience(name);
+            sweep.add_resilience(name, &surveyed);
         }
         overview.add(sweep);
     }
-    Ok((write_page(folder.join(FILE), &overview.html())?, reports))
+    Ok((write_page(folder.join(OVERVIEW), &overview.html())?, reports))
 }
 
 fn write_page(file: PathBuf, html: &str) -> Result<PathBuf, UsageError> {

@@ -18,7 +18,7 @@ use crate::needs::{beyond_in, known_entries};
 use crate::result::Tally;
 
 /// The scripts in the order in which the page contains them. They share one scope.
-const SCRIPTS: [(&str, &str); 18] = [
+const SCRIPTS: [(&str, &str); 21] = [
     ("format", include_str!("../../page/format.js")),
     ("data", include_str!("../../page/data.js")),
     ("view", include_str!("../../page/view.js")),
@@ -36,6 +36,9 @@ const SCRIPTS: [(&str, &str); 18] = [
     ("excerpts", include_str!("../../page/excerpts.js")),
     ("incident-chart", include_str!("../../page/incident-chart.js")),
     ("incident", include_str!("../../page/incident.js")),
+    ("timeline", include_str!("../../page/timeline.js")),
+    ("keys", include_str!("../../page/keys.js")),
+    ("address", include_str!("../../page/address.js")),
     ("main", include_str!("../../page/main.js")),
 ];
 
@@ -74,6 +77,7 @@ pub(super) fn filled(page: &Page<'_>, data: String) -> Html {
         seed = failure.report.seed.0,
         one_of = when(failure.seeds > 1, html!(" <small>(one of {})</small>", failure.seeds)),
         check = when(!check.is_empty(), html!(r#"<span class="check">{}{}</span>"#, check, subject)),
+        overview = each(failure.overview, |file| html!(r#"<a href="./{}">Overview</a>"#, file)),
         at = each(violation.and_then(|it| it.at), |at| html!(
             r##"<a href="#diagram" id="violation-at">{}</a> "##,
             at.to_string()
@@ -192,8 +196,9 @@ fn facts(failure: &Failure<'_>) -> Html {
 fn timeline(shown: &Report) -> Html {
     let lines = each(&shown.timeline, |line| {
         html!(
-            "<li{}><button type=\"button\" data-at=\"{}\"><time>{}</time><span>{}</span></button></li>\n",
-            when(line.conflicting, html!(r#" class="conflicting""#)),
+            "<li class=\"{}{}\"><button type=\"button\" data-at=\"{}\"><time>{}</time><span>{}</span></button></li>\n",
+            if line.conflicting { "conflicting" } else { "" },
+            if line.is_fault { " fault" } else { "" },
             line.at.as_nanos(),
             line.at.to_string(),
             line.text

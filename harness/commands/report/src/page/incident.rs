@@ -52,6 +52,7 @@ struct ServiceRow<'d> {
     measured: u64,
     down: u64,
     longest: u64,
+    outages: Vec<(u64, u64)>,
 }
 
 #[derive(Serialize)]
@@ -140,6 +141,7 @@ fn services<'d>(page: &Page<'d>) -> Vec<ServiceRow<'d>> {
             measured: service.measured.as_nanos(),
             down: service.down().as_nanos(),
             longest: service.longest.as_ref().map_or(0, |gap| gap.length().as_nanos()),
+            outages: service.unavailable.iter().map(|it| (it.from.as_nanos(), it.until.as_nanos())).collect(),
         })
     });
     rows.collect()

@@ -1,11 +1,13 @@
 //! The resilience report as one HTML file, which needs neither scripts nor a network. With several stacks, it begins with their comparison.
 
 use askama::Template;
+use stormglass_core::random::Seed;
 use stormglass_explore::resilience::{Experiment, ServiceFault};
 
 use super::map::Map;
 use super::text::compared;
 use super::{Cell, Surveyed, TEST_HEADINGS, story};
+use crate::findings::Findings;
 
 #[derive(Template)]
 #[template(path = "resilience.html")]
@@ -42,6 +44,31 @@ pub fn html(title: &str, result: &str, stacks: &[Surveyed<'_>]) -> String {
 }
 
 impl<'r> Surveyed<'r> {
+    /// Its page will link to this overview, and to these pages of seeds.
+    #[must_use]
+    pub fn beside(self, overview: &'r str, pages: Vec<(Seed, String)>) -> Surveyed<'r> {
+        Surveyed { overview: Some(overview), pages, ..self }
+    }
+
+    fn page_link(&self, seed: u64) -> Option<String> {
+        self.pages.iter().find(|(own, _)| own.0 == seed).map(|(_, file)| format!("./{file}"))
+    }
+
+    /// The anchor of a story, if this is the stack with this number on its page.
+    pub(crate) fn story_link(&self, number: usize, seed: u64) -> Option<String> {
+        self.linked().iter().any(|it| it.seed.0 == seed).then(|| format!("#story-{number}-{seed}"))
+    }
+
+    fn linked_findings(&self, number: &usize) -> Findings {
+        let mut findings = self.findings.clone();
+        findings.link(&|seed| self.story_link(*number, seed).or_else(|| self.page_link(seed)));
+        findings
+    }
+
+    fn page_of(&self, experiment: &Experiment) -> Option<String> {
+        self.page_link(experiment.seed.0)
+    }
+
     fn map(&self) -> Map<'r> {
         Map::of(self)
     }
