@@ -10,4 +10,4 @@ volumes:
   data:
 x-stormglass:
   requests:
-    - { request: "PUT /path", body: { theme: "theme {n}" }, then: "GET /path" }
+    - { request: "PUT /path", body: { theme: "theme-{n}" }, then: "GET /path" }

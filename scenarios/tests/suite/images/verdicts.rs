@@ -135,20 +135,37 @@ fn a_good_status_does_not_hide_damaged_data() {
     edit(&folder, "bookings.yaml", "correct]", "no-volume]");
     edit(&folder, "edited.yaml", r#", then: "GET /bookings/{/id}""#, "");
     shows(&folder, line, 3, "`api` saves data under /bookings");
-    edit(&folder, "bookings.yaml", "exit !!", r#"print "=== 1 failed in 0.1s ===\n"; "#);
-    shows(&folder, &format!("{line} --test tests"), 2, "without any fault, the suite `tests` fails");
+    for summary in ["=== 1 failed in 0.1s ===", "Ran 0 tests in 0.000s", "=== no tests ran in 0.1s ==="] {
+        edit(&folder, "bookings.yaml", "exit !!", &format!(r#"print "{summary}\n"; "#));
+        shows(&folder, &format!("{line} --test tests"), 2, "without any fault, the suite `tests` fails");
+    }
 }
 
 #[test]
 #[ignore = "runs many real processes: just servers-test"]
-fn a_value_that_each_write_replaces_must_last() {
+fn a_value_must_last_also_if_it_is_replaced_or_searched_for() {
     let (folder, line) = (stacks(), &format!("run edited.yaml {QUICK}"));
-    for path in ["/settings", "/settings/{n}"] {
-        edit(&folder, "settings.yaml", "/path", path);
+    for (path, read) in [("/a", "/a"), ("/a/{n}", "/a/{n}"), ("/a/{n}", "/a?q=theme-{n}")] {
+        edit(&folder, "settings.yaml", "PUT /path", &format!("PUT {path}"));
+        edit(&folder, "edited.yaml", "GET /path", &format!("GET {read}"));
         run(&folder, line, 0);
         edit(&folder, "edited.yaml", "correct]", "memory]");
         shows(&folder, line, 1, &format!("acknowledged writes of `PUT {path}` are lost"));
     }
+}
+
+#[test]
+#[ignore = "runs many real processes: just servers-test"]
+fn a_try_meets_the_read_of_what_was_written() {
+    let folder = stacks();
+    run(&folder, "run misses.yaml --set seeds=1", 0);
+    edit(&folder, "misses.yaml", r#""correct""#, r#""errors""#);
+    shows(
+        &folder,
+        "run edited.yaml --set seeds=1 --no-shrink",
+        1,
+        "`GET /a/*` from `front` to `store` is reset",
+    );
 }
 
 #[test]

@@ -14,7 +14,7 @@ const MOST_HAPPENINGS: usize = 20_000;
 /// This many of the last lines of a suite are kept.
 const LAST_LINES: usize = 400;
 /// A runner prints its summary within this many lines of its end.
-const SUMMARY_LINES: usize = 5;
+const SUMMARY_LINES: usize = 8;
 
 #[derive(Clone, Default)]
 pub(crate) struct StackState {
@@ -174,13 +174,18 @@ impl Pass {
         self.exit == Some(Exit::Status(0)) && self.failed_tests().next().is_none() && !self.prints_failure()
     }
 
-    /// Without a JUnit file: whether its last lines report a failure. A pipe such as `| tee` hides the status of a runner.
+    /// Without a JUnit file: whether its last lines report a failure, or that no test has run. A pipe such as `| tee` hides the status of a runner.
     fn prints_failure(&self) -> bool {
         let is_failure = |line: &String| {
             let words = Vec::from_iter(line.split([' ', '\t', ',', ':']).filter(|it| !it.is_empty()));
             let is_count = |word: &str| word.parse::<u32>().is_ok_and(|it| it > 0);
             match words[..] {
                 ["AssertionError" | "FAIL" | "FAILED", ..] => true,
+                ["Ran", "0", "tests", ..]
+                | ["No", "tests", "found", ..]
+                | ["#" | "ℹ", "tests", "0"]
+                | ["0", "passing" | "examples", ..] => true,
+                _ if words.windows(3).any(|it| it == ["no", "tests", "ran"]) => true,
                 ["#" | "ℹ", "fail", count] | [count, "failing"] => is_count(count),
                 [.., "in", _] | [.., "in", _, _] | ["Tests", ..] => {
                     words.windows(2).any(|it| is_count(it[0]) && it[1] == "failed")

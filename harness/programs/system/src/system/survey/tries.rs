@@ -109,7 +109,7 @@ fn recipes(
             Recipe::ResetAnswer,
             is_inner && (is_final || call.name.is_empty()) && (asserts || is_http || call.is_accumulating()),
         ),
-        (Recipe::ResetRequest, is_inner && (asserts || reads_back && is_final)),
+        (Recipe::ResetRequest, is_inner && (asserts || reads_back && (is_final || is_awaited))),
         (Recipe::Refuse, is_inner && asserts && is_awaited && (is_final || call.name.is_empty())),
         (Recipe::KillCaller, is_inner && asserts && is_write && (is_http || call.name == "COMMIT")),
         (Recipe::PowerOffCallee, is_inner && is_long && !call.name.is_empty()),

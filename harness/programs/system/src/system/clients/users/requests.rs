@@ -40,11 +40,15 @@ pub(crate) fn count_values(body: &[u8]) -> usize {
     serde_json::from_slice(body).map_or(usize::from(!body.trim_ascii().is_empty()), |it| count(&it))
 }
 
-/// Whether it has a value, and not only a longer number that begins with it.
-pub(crate) fn repeats(body: &[u8], value: &str) -> bool {
+/// How often it has a value, and not only a longer number that begins with it.
+pub(super) fn repetitions(body: &[u8], value: &str) -> usize {
     let text = String::from_utf8_lossy(body);
-    text.match_indices(value)
-        .any(|(at, _)| !text[at + value.len()..].starts_with(|it: char| it.is_ascii_digit()))
+    let is_whole = |at: usize| !text[at + value.len()..].starts_with(|it: char| it.is_ascii_digit());
+    text.match_indices(value).filter(|&(at, _)| is_whole(at)).count()
+}
+
+pub(crate) fn repeats(body: &[u8], value: &str) -> bool {
+    repetitions(body, value) > 0
 }
 
 /// The request with this number.

@@ -7,7 +7,7 @@ use stormglass_files::programs::rehearsed::Visit;
 use super::HttpAnswer;
 use super::comparing::{self, Fields, SAMPLES, Versions};
 use super::replacing::Replaced;
-use super::requests::{count_values, filled, repeats, title, unique_values};
+use super::requests::{count_values, filled, repetitions, title, unique_values};
 
 /// At most this many things of each request are read again: the first half of them, and the last.
 const MOST_READ_BACK: usize = 200;
@@ -26,6 +26,8 @@ struct Thing {
     read: UserRequest,
     /// A value of its request that a read must repeat.
     echo: Option<String>,
+    /// Whether that value is in the read's own path, and the first answer had it more than once. A search repeats its query also without a hit.
+    is_searched: bool,
     versions: Versions,
     /// After the recovery: whether it exists, if the answer says so.
     exists: Option<Option<bool>>,
@@ -50,7 +52,7 @@ impl Things {
         let echo = visit.echo.and_then(|index| unique_values(request, number).into_iter().nth(index));
         let versions =
             Versions { sent: Fields::of(filled(&request.body, number).as_bytes()), ..Versions::default() };
-        self.all.push(Thing { read, echo, versions, exists: None, is_replaced: false });
+        self.all.push(Thing { read, echo, is_searched: false, versions, exists: None, is_replaced: false });
         self.all.len() - 1
     }
 
@@ -68,7 +70,12 @@ impl Things {
     }
 
     pub(super) fn note_first_read(&mut self, index: usize, body: &[u8]) {
-        self.all[index].versions.first = Fields::of(body);
+        let thing = &mut self.all[index];
+        thing.versions.first = Fields::of(body);
+        thing.is_searched = thing
+            .echo
+            .as_ref()
+            .is_some_and(|it| thing.read.request.contains(it) && repetitions(body, it) > 1);
     }
 
     pub(super) fn note_last_read(&mut self, index: usize, answer: Option<&HttpAnswer>, visit: &Visit) {
@@ -81,7 +88,7 @@ impl Things {
         thing.versions.last = found.filter(|_| has_names).map(Fields::of).unwrap_or_default();
         let is_whole = |body: &[u8]| {
             (usual == 0 || count_values(body) * 2 > usual)
-                && thing.echo.as_ref().is_none_or(|it| repeats(body, it))
+                && thing.echo.as_ref().is_none_or(|it| repetitions(body, it) > usize::from(thing.is_searched))
                 && !thing.versions.is_emptied()
         };
         thing.exists = Some(answer.map(|_| found.is_some_and(is_whole) && !is_gone));
