@@ -158,14 +158,10 @@ fn a_value_must_last_also_if_it_is_replaced_or_searched_for() {
 #[ignore = "runs many real processes: just servers-test"]
 fn a_try_meets_the_read_of_what_was_written() {
     let folder = stacks();
-    run(&folder, "run misses.yaml --set seeds=1", 0);
+    // The other three tries meet the write.
+    shows(&folder, "run misses.yaml --set seeds=1", 0, "Single faults at requests and tests: 4.");
     edit(&folder, "misses.yaml", r#""correct""#, r#""errors""#);
-    shows(
-        &folder,
-        "run edited.yaml --set seeds=1 --no-shrink",
-        1,
-        "`GET /a/*` from `front` to `store` is reset",
-    );
+    shows(&folder, "run edited.yaml --set seeds=1 --no-shrink", 1, "writes of `PUT /a/{n}` are lost");
 }
 
 #[test]
