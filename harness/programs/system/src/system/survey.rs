@@ -97,7 +97,7 @@ impl StackSurvey {
             () if first.violates(check::SUITE_RECOVERS) => {
                 findings.aborted.is_some_and(|at| run(setting.aborted_at(at)).violates(check::SUITE_RECOVERS))
             }
-            () if findings.has_suspect && first.report.verdict.is_ok() => {
+            () if findings.has_suspect && first.report.verdict.violation().is_none() => {
                 let held = run(setting.held());
                 if held.violates(check::RESULTS) {
                     let is_innocent = run(held.setting.without_fault()).violates(check::RESULTS);

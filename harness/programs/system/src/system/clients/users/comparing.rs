@@ -14,6 +14,7 @@ const LARGEST_COUNT: u64 = 1_000_000_000;
 /// The states of things whose jobs have gone wrong, or are not done yet.
 const FAILED: [&str; 4] = ["fail", "error", "cancel", "abort"];
 const WAITING: [&str; 5] = ["pending", "queued", "enqueued", "waiting", "processing"];
+const SECRETS: [&str; 4] = ["pass", "secret", "token", "key"];
 
 /// The values of a JSON text by their pointers. A list has its length at its own pointer.
 #[derive(Clone, Default)]
@@ -82,6 +83,24 @@ impl Versions {
         empty.map(|(pointer, _)| pointer).find(|it| was_sent(it) && !is_stored(key(it)))
     }
 
+    /// The texts that its latest read has in the place of a field of its request.
+    fn read_texts(&self) -> impl Iterator<Item = (&String, &str, &str)> {
+        let read = if self.last.0.is_empty() { &self.first } else { &self.last };
+        self.sent.0.iter().filter_map(|(pointer, sent)| {
+            let mut same = read.0.iter().filter(|(own, _)| key(own) == key(pointer));
+            let (_, text) = same.next().filter(|_| same.next().is_none())?;
+            Some((pointer, sent.as_str()?, text.as_str().filter(|it| !it.is_empty())?))
+        })
+    }
+
+    /// A text of which only the beginning is read back.
+    fn shortened(&self) -> Option<&String> {
+        let is_cut = |sent: &str, read: &str| {
+            sent.strip_prefix(read).is_some_and(|rest| rest.contains(char::is_alphabetic))
+        };
+        self.read_texts().find(|(_, sent, read)| is_cut(sent, read)).map(|it| it.0)
+    }
+
     /// Whether a field of its last read begins with one of these words.
     fn says(&self, pointer: &String, words: &[&str]) -> bool {
         let state = self.last.0.get(pointer).and_then(Value::as_str).unwrap_or_default().to_ascii_lowercase();
@@ -106,6 +125,7 @@ pub(super) fn doubts(title: &str, things: &[&Versions]) -> Vec<String> {
     let changed = things.iter().find_map(|it| it.changes().find(|(_, last)| !is_empty(*last))).map(|it| it.0);
     let signs = [
         (things.iter().find_map(|it| it.unstored()), "is empty, although the request has filled it"),
+        (things.iter().find_map(|it| it.shortened()), "has only the beginning of the text that was written"),
         (changed, "no longer has the value that was written"),
         (
             changed_code(things).filter(|it| Some(*it) != changed),
@@ -122,6 +142,20 @@ pub(super) fn doubts(title: &str, things: &[&Versions]) -> Vec<String> {
         Some(format!("{} of something that `{title}` has created {what}", name(pointer?)))
     };
     signs.into_iter().filter_map(doubt).collect()
+}
+
+/// A field that differs in all requests, and in no read. A secret may be masked.
+pub(super) fn ignored_field<'t>(things: &[&'t Versions]) -> Option<&'t String> {
+    let texts = Vec::from_iter(things.iter().flat_map(|it| it.read_texts()));
+    let pointers = SortedSet::from_iter(texts.iter().map(|it| it.0));
+    pointers.into_iter().find(|pointer| {
+        let own = || texts.iter().filter(|it| it.0 == *pointer);
+        let (sent, read) =
+            (SortedSet::from_iter(own().map(|it| it.1)), SortedSet::from_iter(own().map(|it| it.2)));
+        sent.len() > SAMPLES
+            && read.len() == 1
+            && !SECRETS.iter().any(|it| pointer.to_ascii_lowercase().contains(it))
+    })
 }
 
 /// A text that is each thing's own and is no time. It has changed in one thing, and not in several later ones that have otherwise changed alike.
@@ -226,13 +260,15 @@ pub(super) fn name(pointer: &str) -> String {
 mod tests {
     use super::*;
 
-    /// Each text has the request, the first read and the last one.
+    /// The text has the request, the first read and the last one.
+    fn versions(text: &str) -> Versions {
+        let [sent, first, last] =
+            [0, 1, 2].map(|it| Fields::of(text.split('|').nth(it).unwrap().replace('\'', "\"").as_bytes()));
+        Versions { sent, first, last }
+    }
+
     fn judged(texts: &[&str]) -> (bool, Vec<String>) {
-        let things = Vec::from_iter(texts.iter().map(|text| {
-            let [sent, first, last] = [0, 1, 2]
-                .map(|it| Fields::of(text.split('|').nth(it).unwrap().replace('\'', "\"").as_bytes()));
-            Versions { sent, first, last }
-        }));
+        let things = Vec::from_iter(texts.iter().copied().map(versions));
         (things.iter().any(Versions::is_emptied), doubts("POST /", &Vec::from_iter(&things)))
     }
 
@@ -241,6 +277,19 @@ mod tests {
         assert_eq!(judged(&["{'n':1}|{'a':{'n':1},'version':1}|{'a':{'n':1},'version':2}"]), (false, vec![]));
         assert_eq!(judged(&["{'n':'x'}|{'n':'x'}|{'n':''}"]), (true, vec![]));
         assert!(judged(&["{'n':1}|{'n':1}|{'n':100}"]).1[0].starts_with("`n` of something"));
+    }
+
+    #[test]
+    fn a_text_must_be_read_back_whole_and_must_follow_the_writes() {
+        assert!(judged(&["{'t':'one two'}|{'t':'one'}|{'t':'one'}"]).1[0].contains("only the beginning"));
+        assert_eq!(judged(&["{'t':'/one/ '}|{'t':'/one'}|{'t':'/one'}"]).1.len(), 0);
+        let is_ignored = |text: &str| {
+            let things = ["1", "2", "3", "4"].map(|it| versions(&text.replace('N', it)));
+            ignored_field(&things.each_ref()).is_some()
+        };
+        let texts =
+            ["{'t':'aN'}|{'t':'b'}|", "{'t':'aN'}|{'t':'AN'}|", "{'password':'aN'}|{'password':'*'}|"];
+        assert_eq!(texts.map(is_ignored), [true, false, false]);
     }
 
     #[test]

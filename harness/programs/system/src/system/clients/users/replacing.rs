@@ -7,13 +7,16 @@ pub(super) struct Replaced {
     /// The writes of which a read may show one. A write that has failed can take effect at any time.
     possible: Vec<Write>,
     trust: Trust,
+    /// The numbers of the first and of the last write that a read has shown.
+    shown: Option<(u64, u64)>,
 }
 
 #[derive(Clone)]
 struct Write {
     number: u64,
     values: Vec<String>,
-    is_acknowledged: bool,
+    /// The number of the last write that had been sent when this one was acknowledged.
+    acknowledged: Option<u64>,
 }
 
 #[derive(Clone, Copy, Default, PartialEq)]
@@ -36,20 +39,27 @@ impl Write {
 
 impl Replaced {
     pub(super) fn add(&mut self, number: u64, values: Vec<String>) {
-        self.possible.push(Write { number, values, is_acknowledged: false });
+        self.possible.push(Write { number, values, acknowledged: None });
     }
 
     pub(super) fn acknowledge(&mut self, number: u64) {
-        self.possible.iter_mut().filter(|it| it.number == number).for_each(|it| it.is_acknowledged = true);
+        let last = self.possible.last().map(|it| it.number);
+        self.possible.iter_mut().filter(|it| it.number == number).for_each(|it| it.acknowledged = last);
     }
 
-    /// Takes the read after a write. No other write or read may be open.
+    /// Takes the read after a write. A value that it shows has replaced those that were acknowledged before it was sent.
     pub(super) fn note_read(&mut self, body: &[u8]) {
-        let Some(last) = self.possible.last().filter(|it| it.is_in(body)).map(|it| it.number) else { return };
-        self.possible.retain(|it| !it.is_acknowledged || it.number == last);
+        let Some(shown) = self.possible.iter().rfind(|it| it.is_in(body)).map(|it| it.number) else { return };
+        self.possible.retain(|it| it.acknowledged.is_none_or(|last| last >= shown));
+        self.shown = Some((self.shown.map_or(shown, |it| it.0), shown));
         if self.trust == Trust::Unread {
             self.trust = Trust::Stored;
         }
+    }
+
+    /// Whether reads have shown more than one write.
+    pub(super) fn is_followed(&self) -> bool {
+        self.shown.is_some_and(|(first, last)| first != last)
     }
 
     pub(super) const fn is_read_first(&self) -> bool {
@@ -87,6 +97,15 @@ mod tests {
         replaced.add(3, vec!["v3".to_owned()]);
         let missing = ["", "v1", "v2", "v3"].map(|it| replaced.is_missing_in(it.as_bytes()));
         assert_eq!(missing, [true, true, false, false]);
+    }
+
+    #[test]
+    fn of_writes_that_overlap_each_may_be_the_last() {
+        let mut replaced = written(["v1", "v2"]);
+        [3, 4].into_iter().for_each(|number| replaced.add(number, vec![format!("v{number}")]));
+        [4, 3].into_iter().for_each(|number| replaced.acknowledge(number));
+        replaced.note_read(b"v4");
+        assert_eq!(["v2", "v3", "v4"].map(|it| replaced.is_missing_in(it.as_bytes())), [true, false, false]);
     }
 
     #[test]

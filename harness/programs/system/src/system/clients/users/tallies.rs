@@ -86,7 +86,8 @@ impl Tallies {
                 () if self.is_ahead(it) => "has jumped beyond them",
                 () => return None,
             };
-            Some(format!("{} has followed the writes, and {what}", name(pointer)))
+            let name = if pointer.is_empty() { "the length of the list".to_owned() } else { name(pointer) };
+            Some(format!("{name} has followed the writes, and {what}"))
         })
     }
 }

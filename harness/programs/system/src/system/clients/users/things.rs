@@ -150,6 +150,10 @@ impl Things {
         let is_canned = has_id && is_one && !unique_values(request, 0).is_empty();
         let canned =
             is_canned.then(|| format!("each `{title}` gets the same id, although their bodies differ"));
-        comparing::doubts(&title, &self.versions()).into_iter().chain(canned).collect()
+        let is_shown = self.replaced.is_followed() || self.all.iter().any(|it| it.echo.is_some());
+        let ignored = comparing::ignored_field(&self.versions()).filter(|_| !is_shown).map(|it| {
+            format!("each `{title}` writes another {}, and all reads show the same", comparing::name(it))
+        });
+        comparing::doubts(&title, &self.versions()).into_iter().chain(canned).chain(ignored).collect()
     }
 }

@@ -70,6 +70,11 @@ pub(crate) const fn is_redirect(status: u16) -> bool {
     matches!(status, 301..=303 | 307 | 308)
 }
 
+/// Whether all its writes are read back with the same request.
+fn has_one_place(request: &UserRequest) -> bool {
+    request.then.as_ref().is_some_and(|it| !it.contains('{'))
+}
+
 impl Traffic {
     pub(super) fn begin(&mut self, every: Duration, step: &Step<'_>) {
         let visits = step.rehearsed.requests.iter();
@@ -92,7 +97,7 @@ impl Traffic {
         if let Some((every, due)) = self.pace.filter(|&(_, due)| due <= step.now) {
             let index = self.turn % self.requests.len();
             (self.turn, self.pace) = (self.turn + 1, Some((every, (due + every).max(step.now))));
-            match self.seen[index].things.replaced_read() {
+            match self.seen[index].things.replaced_read().filter(|_| !step.stack.written.allows_losses()) {
                 Some(read) => self.send(index, &read, Purpose::Before(index), step),
                 None => self.send_request(index, step),
             }
@@ -113,7 +118,7 @@ impl Traffic {
         let request = self.requests[index].1.clone();
         self.send(index, &request, Purpose::Request(index), step);
         self.seen[index].writes.sent += 1;
-        if request.then.as_ref().is_some_and(|it| !it.contains('{')) && !step.stack.written.allows_losses() {
+        if has_one_place(&request) {
             self.seen[index].things.replaced.add(self.sent, unique_values(&request, self.sent));
         }
     }
@@ -158,8 +163,10 @@ impl Traffic {
             }
             (Purpose::Then(_, thing), Some(body)) => {
                 things.note_first_read(thing, body);
-                if self.open.iter().all(|it| it.purpose.request() != index) {
-                    things.replaced.note_read(body);
+                things.replaced.note_read(body);
+                if has_one_place(&self.requests[index].1) {
+                    let seen = &mut self.seen[index];
+                    seen.tallies.observe(body, seen.writes);
                 }
             }
             _ => {}
@@ -236,11 +243,12 @@ impl Traffic {
     /// The signs that writes are damaged, although they are still there. A total that changes without a fault is no such sign.
     pub(super) fn doubts(&self, is_calm: bool) -> Vec<String> {
         let of_request = |((_, request), seen): (&(Entry, UserRequest), &Seen)| {
-            let tally = seen
-                .tallies
-                .doubt()
-                .filter(|_| !is_calm)
-                .map(|it| format!("in the answers to `{}`, {it}", title(&request.request)));
+            let tally = seen.tallies.doubt().filter(|_| !is_calm).map(|it| {
+                format!(
+                    "in the answers to `{}`, {it}",
+                    title(request.then.as_ref().unwrap_or(&request.request))
+                )
+            });
             seen.things.doubts(request).into_iter().chain(tally)
         };
         self.requests.iter().zip(&self.seen).flat_map(of_request).collect()

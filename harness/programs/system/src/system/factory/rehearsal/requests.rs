@@ -38,8 +38,8 @@ struct Rehearsal<'a, 'r> {
     is_guessing: bool,
     /// What the first of those has got.
     broken: Option<String>,
-    /// The written requests that never reach their handlers.
-    moved: BTreeSet<String>,
+    /// The written requests that never reach their handlers, each with what it gets instead.
+    unhandled: BTreeSet<(String, &'static str)>,
     /// What the written requests have created: the index and the number of each, and the request that reads it.
     created: Vec<(Option<usize>, u64, UserRequest)>,
 }
@@ -58,7 +58,7 @@ pub(super) fn await_entries(stage: &mut Stage<'_>) -> Time {
         number: 0,
         is_guessing: false,
         broken: None,
-        moved: BTreeSet::new(),
+        unhandled: BTreeSet::new(),
         created: Vec::new(),
     };
     for entry in &entries {
@@ -106,7 +106,7 @@ pub(super) fn rehearse(
         number: FIRST_NUMBER,
         is_guessing,
         broken: None,
-        moved: BTreeSet::new(),
+        unhandled: BTreeSet::new(),
         created: Vec::new(),
     };
     let (mut visits, mut failures) = (Vec::new(), Vec::new());
@@ -151,10 +151,8 @@ pub(super) fn rehearse(
     }
     describe(&visits, &failures, rehearsal.stage, rehearsed);
     rehearsed.guesses.extend(rehearsal.broken);
-    for title in rehearsal.moved {
-        let text = format!(
-            "`{title}` is only redirected, and users follow no redirects; write the path to which it leads"
-        );
+    for (title, what) in rehearsal.unhandled {
+        let text = format!("`{title}` {what}");
         rehearsed.untested.push(Sign::UnsentRequest.note(title, text));
     }
     rehearsed.requests = visits;
@@ -393,13 +391,27 @@ impl Rehearsal<'_, '_> {
         visit.is_direct &= answers.iter().all(|it| !is_redirect(it.status));
         // Such a status asks the client to send the same request elsewhere.
         if visit.written.is_some() && matches!(answers[0].status, 301 | 307 | 308) {
-            self.moved.insert(request_title(&request.request));
+            let what = "is only redirected, and users follow no redirects; write the path to which it leads";
+            self.unhandled.insert((request_title(&request.request), what));
+        }
+        if visit.written.is_some() && is_fallback(&request.request, &answers[0]) {
+            let what = "gets a page of HTML, so a fallback may answer in the place of the API; correct its path or its route";
+            self.unhandled.insert((request_title(&request.request), what));
         }
         for error in answers.iter().filter_map(|it| error_of_answer(it.status, &it.body)) {
             visit.usual.extend((!visit.usual.contains(&error)).then_some(error));
         }
         Ok(())
     }
+}
+
+/// Whether a request to an API has got a page, as the server of a single-page application sends it for any path.
+fn is_fallback(line: &str, answer: &HttpAnswer) -> bool {
+    let start = answer.body.trim_ascii_start().to_ascii_lowercase();
+    line.contains("/api/")
+        && !["doc", "swagger"].iter().any(|it| line.contains(it))
+        && answer.status == 200
+        && (start.starts_with(b"<!doctype html") || start.starts_with(b"<html"))
 }
 
 /// The paths on the same server to which an answer leads.
