@@ -6,7 +6,7 @@ export PATH := justfile_directory() / "target/tools/bin" + (if os_family() == "w
 services := "-p stormglass-services -p stormglass-engines --features stormglass-services/etcd,stormglass-services/s3,stormglass-engines/services"
 
 # The real servers that have scenarios, and where tests keep their packages.
-servers := "etcd zookeeper consul redis-sentinel postgres nats haproxy nginx keepalived dns stack"
+servers := "etcd zookeeper consul redis-sentinel postgres nats haproxy nginx keepalived dns/failover stack"
 packages := env("STORMGLASS_PACKAGES", justfile_directory() / "target/tools/packages")
 
 # The Python scripts of the gate.

@@ -53,7 +53,7 @@ for workspace in . harness/engines; do
 done
 """
 
-SERVERS = ["zookeeper", "etcd", "consul nats", "postgres redis-sentinel", "stack", "haproxy nginx keepalived dns"]
+SERVERS = ["zookeeper", "etcd", "consul nats", "postgres redis-sentinel", "stack", "haproxy nginx keepalived dns/failover"]
 REPEATS = ["storm python node", "redis-sentinel", "etcd-crashes", "etcd"]
 ORDERS = ["correct dual-write", "no-idempotency-key no-timeout no-reconnect", "early-ack no-drain stale-cache"]
 FLAVOURS = ["state-machine async blocking tutorial", "tokio program"]
