@@ -20,7 +20,7 @@ serve {
         $bug eq 'cancel' ? $is_cancelled{$id} = 1 : save '/data/cancelled', "\n$id";
         return 201;
     }
-    return 200, '<!DOCTYPE html>' if $request =~ m{/api/};
+    return 200, '<!DOCTYPE html>' if $request =~ m{/api/|/no-such};
     return 200, $bug eq 'rates' && $old ? '[]' : '[1,2]' if $request eq 'GET /rates';
     @recent = grep { $_ > time - 5 } @recent;
     return 200, '{"uptime":' . (time - $^T) . ',"recent":' . @recent . ',"total":' . ($count - ($bug eq 'total' && $forgotten) + ($bug eq 'double' && $old)) . '}' if $request eq 'GET /bookings';

@@ -186,7 +186,7 @@ fn a_doubt_is_undecided_until_the_project_settles_it() {
     edit(&folder, "always-500.yaml", "500, ", "404, ");
     shows(&folder, "run edited.yaml --seeds 1", 3, "each request of the users is refused");
     edit(&folder, "bookings.yaml", "GET /rates", "GET /api/rates");
-    shows(&folder, &format!("run edited.yaml {QUICK}"), 3, "a fallback may answer in the place of the API");
+    shows(&folder, &format!("run edited.yaml {QUICK}"), 3, "so a fallback answers it");
     edit(&folder, "bookings.yaml", "correct]", "total]");
     edit(&folder, "edited.yaml", "/{/id}\" }\n    - GET /bookings", "\" }");
     shows(&folder, &format!("run edited.yaml {QUICK}"), 3, "`total` has followed the writes");

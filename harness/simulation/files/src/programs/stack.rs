@@ -79,7 +79,7 @@ pub struct UserRequest {
     pub request: String,
     /// The service that gets it. Default: the first entry at which it succeeds.
     pub to: Option<String>,
-    /// Its headers. A body that begins with `{` or `[` has the type `application/json`, unless one of them says otherwise.
+    /// Its headers. A body that begins with a brace or a square bracket has the type `application/json`, unless one of them says otherwise.
     #[serde(default)]
     pub headers: BTreeMap<String, String>,
     /// Its body.

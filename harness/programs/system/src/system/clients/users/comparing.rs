@@ -20,10 +20,11 @@ const SECRETS: [&str; 4] = ["pass", "secret", "token", "key"];
 #[derive(Clone, Default)]
 pub(super) struct Fields(SortedMap<String, Value>);
 
-/// A thing that users have created: the body of its request, its first read, and its read after the recovery.
+/// A thing that users have created: the body of its request, the answer to that, its first read, and its read after the recovery.
 #[derive(Clone, Default)]
 pub(super) struct Versions {
     pub(super) sent: Fields,
+    pub(super) answered: Fields,
     pub(super) first: Fields,
     pub(super) last: Fields,
 }
@@ -93,6 +94,21 @@ impl Versions {
         })
     }
 
+    /// A number that the answer has repeated from the request, and that both reads have differently.
+    fn contradicted(&self) -> Option<&String> {
+        let differs = |read: &Fields, pointer: &String, value: &Value| {
+            read.0
+                .get(pointer)
+                .and_then(Value::as_f64)
+                .zip(value.as_f64())
+                .is_some_and(|(one, other)| one.total_cmp(&other).is_ne())
+        };
+        let repeated = self.sent.0.iter().filter(|(pointer, it)| self.answered.0.get(*pointer) == Some(it));
+        let mut wrong = repeated
+            .filter(|(pointer, it)| [&self.first, &self.last].iter().all(|read| differs(read, pointer, it)));
+        wrong.next().map(|(pointer, _)| pointer)
+    }
+
     /// A text of which only the beginning is read back.
     fn shortened(&self) -> Option<&String> {
         let is_cut = |sent: &str, read: &str| {
@@ -126,6 +142,10 @@ pub(super) fn doubts(title: &str, things: &[&Versions]) -> Vec<String> {
     let signs = [
         (things.iter().find_map(|it| it.unstored()), "is empty, although the request has filled it"),
         (things.iter().find_map(|it| it.shortened()), "has only the beginning of the text that was written"),
+        (
+            things.iter().find_map(|it| it.contradicted()),
+            "is read back as another number than was acknowledged",
+        ),
         (changed, "no longer has the value that was written"),
         (
             changed_code(things).filter(|it| Some(*it) != changed),
@@ -260,11 +280,11 @@ pub(super) fn name(pointer: &str) -> String {
 mod tests {
     use super::*;
 
-    /// The text has the request, the first read and the last one.
+    /// The text has the request, the first read, the last one, and perhaps the answer to the request.
     fn versions(text: &str) -> Versions {
-        let [sent, first, last] =
-            [0, 1, 2].map(|it| Fields::of(text.split('|').nth(it).unwrap().replace('\'', "\"").as_bytes()));
-        Versions { sent, first, last }
+        let [sent, first, last, answered] = [0, 1, 2, 3]
+            .map(|it| Fields::of(text.split('|').nth(it).unwrap_or("").replace('\'', "\"").as_bytes()));
+        Versions { sent, answered, first, last }
     }
 
     fn judged(texts: &[&str]) -> (bool, Vec<String>) {
@@ -290,6 +310,14 @@ mod tests {
         let texts =
             ["{'t':'aN'}|{'t':'b'}|", "{'t':'aN'}|{'t':'AN'}|", "{'password':'aN'}|{'password':'*'}|"];
         assert_eq!(texts.map(is_ignored), [true, false, false]);
+    }
+
+    #[test]
+    fn an_acknowledged_number_must_be_read_back() {
+        let doubts = |read: &str, answer: &str| {
+            judged(&[&format!("{{'n':20}}|{{'n':{read}}}|{{'n':{read}}}|{{'n':{answer}}}")]).1.len()
+        };
+        assert_eq!([doubts("19.99", "20"), doubts("20.0", "20"), doubts("2000", "2000")], [1, 0, 0]);
     }
 
     #[test]

@@ -40,7 +40,7 @@ impl Things {
     pub(super) fn add(
         &mut self,
         (request, number): (&UserRequest, u64),
-        read: UserRequest,
+        (answer, read): (&[u8], UserRequest),
         visit: &Visit,
     ) -> usize {
         // If it has the name of an earlier thing, a counter has begun again, and that thing is lost.
@@ -50,8 +50,8 @@ impl Things {
         }
         self.replaced.acknowledge(number);
         let echo = visit.echo.and_then(|index| unique_values(request, number).into_iter().nth(index));
-        let versions =
-            Versions { sent: Fields::of(filled(&request.body, number).as_bytes()), ..Versions::default() };
+        let sent = Fields::of(filled(&request.body, number).as_bytes());
+        let versions = Versions { sent, answered: Fields::of(answer), ..Versions::default() };
         self.all.push(Thing { read, echo, is_searched: false, versions, exists: None, is_replaced: false });
         self.all.len() - 1
     }

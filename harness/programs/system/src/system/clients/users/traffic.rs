@@ -182,7 +182,7 @@ impl Traffic {
         seen.writes.acknowledged += 1;
         match read_back(request, number, body) {
             Some(read) => {
-                let thing = seen.things.add((request, number), read.clone(), visit);
+                let thing = seen.things.add((request, number), (body, read.clone()), visit);
                 self.send(index, &read, Purpose::Then(index, thing), step);
             }
             None if request.then.is_some() => seen.things.add_nameless(),

@@ -340,6 +340,16 @@ impl Rehearsal<'_, '_> {
         visit.echo = values.iter().position(|it| read.request != next.request && repeats(&answer.body, it));
     }
 
+    /// Whether it has got the page that the server of a single-page application sends for any path.
+    fn is_fallback(&mut self, entry: &Entry, request: &UserRequest, answer: &HttpAnswer) -> bool {
+        let start = answer.body.trim_ascii_start().to_ascii_lowercase();
+        !["GET /", "GET /index.html"].contains(&&request_title(&request.request)[..])
+            && (start.starts_with(b"<!doctype html") || start.starts_with(b"<html"))
+            && self
+                .fetch(entry, &UserRequest::new("GET /no-such-page".to_owned()))
+                .is_ok_and(|it| (it.status, &it.body) == (answer.status, &answer.body))
+    }
+
     /// If only its `then` fails, the request is sent without that.
     fn visit(
         &mut self,
@@ -394,8 +404,8 @@ impl Rehearsal<'_, '_> {
             let what = "is only redirected, and users follow no redirects; write the path to which it leads";
             self.unhandled.insert((request_title(&request.request), what));
         }
-        if visit.written.is_some() && is_fallback(&request.request, &answers[0]) {
-            let what = "gets a page of HTML, so a fallback may answer in the place of the API; correct its path or its route";
+        if visit.written.is_some() && self.is_fallback(&visit.entry, request, &answers[0]) {
+            let what = "gets the same page as a path that does not exist, so a fallback answers it; correct its path or its route";
             self.unhandled.insert((request_title(&request.request), what));
         }
         for error in answers.iter().filter_map(|it| error_of_answer(it.status, &it.body)) {
@@ -403,15 +413,6 @@ impl Rehearsal<'_, '_> {
         }
         Ok(())
     }
-}
-
-/// Whether a request to an API has got a page, as the server of a single-page application sends it for any path.
-fn is_fallback(line: &str, answer: &HttpAnswer) -> bool {
-    let start = answer.body.trim_ascii_start().to_ascii_lowercase();
-    line.contains("/api/")
-        && !["doc", "swagger"].iter().any(|it| line.contains(it))
-        && answer.status == 200
-        && (start.starts_with(b"<!doctype html") || start.starts_with(b"<html"))
 }
 
 /// The paths on the same server to which an answer leads.
