@@ -85,6 +85,14 @@ impl Finding {
 }
 
 impl Findings {
+    /// What decides the verdict, and then the rest. A page folds a long rest, which would push its tables out of sight.
+    #[cfg(feature = "html")]
+    pub(crate) fn groups(&self) -> Vec<(bool, Vec<&Finding>)> {
+        const FEW: usize = 3;
+        let (first, rest): (Vec<_>, Vec<_>) = self.iter().partition(|it| it.class <= Class::Accepted);
+        [(false, first), (rest.len() > FEW, rest)].into_iter().filter(|(_, it)| !it.is_empty()).collect()
+    }
+
     /// Gives each finding that has no link the one for its seed.
     #[cfg(feature = "html")]
     pub(crate) fn link(&mut self, of_seed: &dyn Fn(u64) -> Option<String>) {
