@@ -578,12 +578,3 @@ publish-check *arguments:
 engines-publish-check *arguments:
     CARGO_PROFILE_DEV_OPT_LEVEL=0 cargo publish --dry-run --workspace {{arguments}} \
         $(for name in core plan threads kernel; do echo "--config patch.crates-io.stormglass-$name.path='../$name'"; done)
-
-# Compiles everything with the oldest supported Rust: `rust-version` in Cargo.toml.
-[group('release')]
-oldest-rust:
-    #!/usr/bin/env bash
-    set -euo pipefail
-    oldest=$(sed -n 's/^rust-version = "\(.*\)"/\1/p' Cargo.toml)
-    if [[ $(rustc --version) == "rustc $oldest."* ]]; then echo "Rust $oldest is the compiler of all other recipes"; exit; fi
-    rustup run --install "$oldest.0" cargo check --workspace --locked

@@ -38,10 +38,7 @@ def restore(root: Path, cache: Path) -> None:
 
 def save(root: Path, cache: Path) -> None:
     for build, entry, crates in entries(root, cache):
-        units = (path.name.rpartition("-") for path in build.glob(".fingerprint/*"))
-        hashes = {unit for name, _, unit in units if name in crates}
-        paths = (path for folder in (".fingerprint", "build", "deps") for path in build.glob(f"{folder}/*"))
-        copy(build, [path for path in paths if path.stem.rpartition("-")[2] in hashes], entry)
+        copy(build, [path for path in build.glob("build/*") if path.name in crates], entry)
 
 
 def copy(source: Path, paths: list[Path], destination: Path) -> None:
@@ -52,12 +49,7 @@ def copy(source: Path, paths: list[Path], destination: Path) -> None:
         destination.parent.mkdir(parents=True, exist_ok=True)
         with tempfile.TemporaryDirectory(dir=destination.parent) as temporary:
             for path in paths:
-                copied = Path(temporary, "new", path.relative_to(source))
-                copied.parent.mkdir(parents=True, exist_ok=True)
-                if path.is_dir():
-                    shutil.copytree(path, copied, symlinks=True)
-                else:
-                    shutil.copy2(path, copied)
+                shutil.copytree(path, Path(temporary, "new", path.relative_to(source)), symlinks=True)
             Path(temporary, "new").rename(destination)
     except OSError as error:
         print(f"note: compiled dependencies were not copied to {destination}: {error}")

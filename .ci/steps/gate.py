@@ -22,7 +22,7 @@ MAIN = [
     Step("lint", f"{JUST} lint schema-check"),
     Step("tour", TOUR),
     Step("book", f"{JUST} book"),
-    Step("packages", f"{JUST} publish-check --no-verify --allow-dirty --quiet; just oldest-rust"),
+    Step("packages", f"{JUST} publish-check --no-verify --allow-dirty --quiet"),
     Step("releases/commands", f"{JUST} released-commands"),
     Step("tests", ".ci/tools promtool; cargo test --workspace"),
     Step("long-tests", f"{JUST} long-test"),

@@ -19,7 +19,7 @@ jobs:
     timeout-minutes: 90
     container:
       # The scenarios of real servers name packages of Debian 12.
-      image: rust:1.95-bookworm
+      image: rust:1.100-bookworm
       # The tests trace their own processes, and turn off their random addresses.
       options: --init --security-opt seccomp=unconfined
     env:

@@ -35,6 +35,8 @@ const FAMILIES: &[(&str, &[&str])] = &[
 ];
 
 fn main() -> ExitCode {
+    // By default it keeps freed memory for a second, which adds a third to the peak of a long run.
+    mimalloc::option_set(mimalloc::sys::mi_option_purge_delay, 10);
     // Cargo's variables describe another package if that package's tests start the installed command.
     let in_checkout = std::env::var_os("CARGO_PKG_NAME").is_some_and(|name| name == env!("CARGO_PKG_NAME"));
     let own = if in_checkout { library() } else { in_working_directory() };

@@ -50,7 +50,6 @@ pub use stormglass_sim::testing::check;
 ///     stormglass::testing::main(Registry::new, || Library::in_folder("scenarios"))
 /// }
 /// ```
-#[must_use]
 pub fn main(registry: fn() -> Registry, library: fn() -> Library) -> ExitCode {
     run(registry, library, |_| u64::MAX, true)
 }
@@ -61,7 +60,6 @@ type Seeds = fn(&Scenario) -> u64;
 /// As [`main`], but a scenario that must pass ends after this number of `seeds`, or later as soon as it is fully checked. With zero seeds, its test
 /// is ignored, and so is that of alerts without `promtool`.
 #[doc(hidden)]
-#[must_use]
 pub fn first_seeds(
     registry: fn() -> Registry,
     library: fn() -> Library,

@@ -24,7 +24,7 @@ impl Components {
     /// The component of a vertex, if it has more than one member. Then the vertex is on a cycle.
     #[inline]
     pub(crate) fn large(&self, vertex: u32) -> Option<u32> {
-        Some(self.of[vertex as usize]).filter(|_| self.large[vertex as usize])
+        self.large[vertex as usize].then_some(self.of[vertex as usize])
     }
 
     /// Whether both vertices are in the same component. Then an edge between them is on a cycle.

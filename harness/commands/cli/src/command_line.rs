@@ -18,7 +18,6 @@ use crate::{file_option, help, invocation, signals, start_watchdog, suggestions,
 impl App {
     /// Executes the arguments of the process, prints to standard output and standard error, and returns the exit code. What the code
     /// under test prints goes to standard error.
-    #[must_use]
     pub fn main(self) -> ExitCode {
         silence_workers();
         start_watchdog();

@@ -8,6 +8,7 @@ use std::ffi::OsStr;
 use std::fs;
 use std::path::{Path, PathBuf};
 
+use stormglass_core::cargo_layout::profile_of_test;
 use stormglass_core::sorted::SortedSet;
 use stormglass_report::command_line;
 pub use stormglass_report::command_line::extended;
@@ -85,8 +86,7 @@ pub fn of_tested_package() -> Option<String> {
     if let Ok(words) = env::var(VARIABLE) {
         return Some(words);
     }
-    // Test binaries are in `target/debug/deps`.
-    Package::of_cargo()?.command(&profile(env::current_exe().ok()?.parent()?.parent()?)?)
+    Package::of_cargo()?.command(&profile(&test_binary()?.0)?)
 }
 
 /// The command line that runs one test of this process again, or all of them.
@@ -105,10 +105,10 @@ pub fn of_test(name: Option<&str>) -> String {
     format!("cargo test{}{}", options.unwrap_or_default(), filter.unwrap_or_default())
 }
 
-/// The folder of the profile and the name of the crate, if this process is a test: `target/debug/deps/ping-0a1b`.
+/// The folder of the profile and the name of the crate, if this process is a test.
 pub fn test_binary() -> Option<(PathBuf, String)> {
     let program = env::current_exe().ok()?;
-    let built = program.parent().filter(|folder| folder.ends_with("deps"))?.parent()?;
+    let built = profile_of_test(&program)?;
     Some((built.to_owned(), program.file_stem()?.to_str()?.rsplit_once('-')?.0.to_owned()))
 }
 

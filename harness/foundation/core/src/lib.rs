@@ -163,6 +163,8 @@ mod schema;
 #[doc(hidden)]
 pub mod check_facts;
 #[doc(hidden)]
+pub mod cargo_layout;
+#[doc(hidden)]
 pub mod control_groups;
 #[doc(hidden)]
 pub mod network;

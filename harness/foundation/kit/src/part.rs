@@ -146,6 +146,7 @@ macro_rules! embed {
         }
 
         #[inline]
+        #[allow(unreachable_code, reason = "a part may have no timers")]
         fn timer(timer: <$Part as $crate::Part>::Timer) -> Self::Timer {
             $timer(timer)
         }

@@ -63,7 +63,9 @@ unsafe extern "C" fn pthread_create(
 ) -> c_int {
     // SAFETY: the arguments are those of the caller.
     rules::thread().unwrap_or_else(|| unsafe {
-        original!(pthread_create(thread: Opaque, attributes: Opaque, start: Opaque, argument: Opaque) -> c_int)
+        original!(
+            pthread_create(thread: Opaque, attributes: Opaque, start: Opaque, argument: Opaque) -> c_int
+        )
     })
 }
 

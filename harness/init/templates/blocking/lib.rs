@@ -95,7 +95,7 @@ async fn server(cx: AsyncContext<Shop>, settings: Shop) {
 
 async fn client(cx: AsyncContext<Shop>, server: NodeId) {
     // After a crash, a client must use new ids. They can be smaller, because a clock can jump back.
-    for request in cx.wall_clock().as_nanos().. {
+    for request in cx.wall_clock().as_nanos()..u64::MAX {
         let op = cx.next_operation().await;
         cx.send(server, Message::Request { id: request, op });
         let response = cx.timeout(Duration::from_millis(300), async {

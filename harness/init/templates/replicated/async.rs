@@ -87,7 +87,7 @@ async fn server(cx: AsyncContext<Shop>, backup: NodeId, bug: Option<ShopBug>) {
 /// A client sends one request at a time.
 async fn client(cx: AsyncContext<Shop>, primary: NodeId, backup: NodeId) {
     // After a crash, a client must use new ids. They can be smaller, because a clock can jump back.
-    for request in cx.wall_clock().as_nanos().. {
+    for request in cx.wall_clock().as_nanos()..u64::MAX {
         let op = cx.next_operation().await;
         let server = if matches!(op, KvOp::Read { .. }) { backup } else { primary };
         cx.send(server, Message::Request { id: request, op });

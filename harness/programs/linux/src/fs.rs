@@ -342,7 +342,7 @@ impl FileSystem {
     pub(crate) fn path_of(&self, mut ino: Ino) -> Vec<u8> {
         let mut path = Vec::new();
         while let Some(inode) = self.inodes.get(ino).filter(|_| ino != ROOT) {
-            path.splice(..0, [b'/'].into_iter().chain(inode.name.iter().copied()));
+            path.splice(..0, b"/".iter().chain(inode.name.iter()).copied());
             ino = inode.parent;
         }
         if path.is_empty() { b"/".to_vec() } else { path }

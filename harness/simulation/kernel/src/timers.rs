@@ -15,7 +15,7 @@ use crate::queue::Key;
 pub(crate) struct Timers<T> {
     /// Ordered by name. A timer that has fired keeps its slot, because most timers are set again. The first slot is stored inline:
     /// with ten thousand hosts, memory accesses decide the speed.
-    slots: SmallVec<[Slot<T>; 1]>,
+    slots: SmallVec<Slot<T>, 1>,
 }
 
 #[derive(Clone, Copy, Debug)]

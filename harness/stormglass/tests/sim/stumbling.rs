@@ -18,7 +18,7 @@ fn a_journal_keeps_records_of_any_type_in_a_storm() {
     let server = sim.node(async move |cx| {
         let (mut journal, records) = Journal::<Ticket>::open(&cx, "tickets").await.unwrap();
         assert_eq!(records, Vec::from_iter((1..=records.len() as u64).map(ticket)));
-        for number in records.len() as u64 + 1.. {
+        for number in records.len() as u64 + 1..u64::MAX {
             let (from, _) = cx.recv().await;
             journal.append(&ticket(number)).await;
             cx.reply(from, number);

@@ -12,7 +12,7 @@ const TESTS: &str = r#"
 fn has_the_files_and_variables_of_cargo() {
     assert_eq!(std::env::var("CARGO_MANIFEST_DIR").unwrap(), env!("CARGO_MANIFEST_DIR"));
     assert_eq!(std::env::current_dir().unwrap().to_str(), Some(env!("CARGO_MANIFEST_DIR")));
-    assert!(std::env::current_exe().unwrap().parent().unwrap().ends_with("debug/deps"));
+    assert!(std::env::current_exe().unwrap().ancestors().any(|it| it.ends_with("debug/build/member")));
     assert!(std::env::var("CARGO_REGISTRY_TOKEN").is_err());
     std::fs::read(concat!(env!("CARGO_MANIFEST_DIR"), "/../Cargo.toml")).unwrap();
     std::fs::write("../written", "dropped").unwrap();

@@ -164,10 +164,7 @@ impl<M: StateMachine> Replica<M> {
     /// Whether the primary may serve reads without its backups. The correct version never does, because another primary may have
     /// changed the data.
     fn may_answer_from_memory(&self) -> bool {
-        if self.has(PassiveBug::ReadFromMemory) {
-            return true;
-        }
-        false
+        self.has(PassiveBug::ReadFromMemory)
     }
 
     /// Replies to the clients whose operations are durable enough.

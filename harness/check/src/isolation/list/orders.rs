@@ -139,7 +139,7 @@ impl Lists<'_> {
             let (value, key) = (append.value, self.keys.name(append.key));
             vec![
                 format!("T1 appended {value} to key {key} once"),
-                format!("T2 read it twice in one list: a contradiction"),
+                "T2 read it twice in one list: a contradiction".to_owned(),
             ]
         });
     }

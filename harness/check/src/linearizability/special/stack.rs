@@ -43,13 +43,13 @@ fn deadlines(taken: &[Value], left: &[Value]) -> Vec<u32> {
             let mut at = place(below.taken.called);
             while at < first.len() {
                 first[at] = first[at].min(below.taken.returned);
-                at += at & at.wrapping_neg();
+                at += at.isolate_lowest_one();
             }
         }
         let mut at = if value.put.returned >= last { 0 } else { place(value.put.returned + 1) };
         while at > 0 {
             deadlines[index] = deadlines[index].min(first[at]);
-            at -= at & at.wrapping_neg();
+            at -= at.isolate_lowest_one();
         }
     }
     deadlines

@@ -39,7 +39,7 @@ fn random_locks(draws: &mut Draws, uses: Uses) -> LockHistory {
         _ => Outcome::Ok(match op {
             LockOp::Acquire { .. } => {
                 next += u64::from(draws.below(4) > 0);
-                LockRet::Acquired(Some(next).filter(|_| uses == Uses::Fenced))
+                LockRet::Acquired((uses == Uses::Fenced).then_some(next))
             }
             LockOp::Release { .. } => LockRet::Released,
             LockOp::Use { .. } => LockRet::Used,

@@ -39,7 +39,10 @@ fn random_queue(draws: &mut Draws, drains: bool) -> History<QueueOp, QueueRet> {
     random_history(draws, clients, operations, next_op, |draws, op| {
         mostly(draws, |draws| match op {
             QueueOp::Enqueue { .. } => QueueRet::Enqueued,
-            QueueOp::Dequeue => QueueRet::Dequeued(Some(draws.below(4)).filter(|_| draws.below(4) > 0)),
+            QueueOp::Dequeue => {
+                let value = draws.below(4);
+                QueueRet::Dequeued((draws.below(4) > 0).then_some(value))
+            }
             QueueOp::Drain => QueueRet::Drained((0..draws.below(3)).map(|_| draws.below(4)).collect()),
         })
     })
@@ -231,8 +234,8 @@ fn random_bank(draws: &mut Draws) -> (History<BankOp, BankRet>, BankRules) {
         })
     });
     let rules = BankRules {
-        accounts: Some(BTreeSet::from([0, 1])).filter(|_| draws.below(2) == 0),
-        total: Some(10).filter(|_| draws.below(2) == 0),
+        accounts: (draws.below(2) == 0).then(|| BTreeSet::from([0, 1])),
+        total: (draws.below(2) == 0).then_some(10),
         negative_balances: if draws.below(2) == 0 {
             NegativeBalances::Allowed
         } else {
@@ -357,7 +360,7 @@ fn random_forks(draws: &mut Draws) -> History<RegisterTxn, RegisterReads> {
     random_history(draws, clients, operations, next_op, |draws, op: &RegisterTxn| {
         mostly(draws, |draws| {
             let reads = op.0.iter().filter(|step| matches!(step, RegisterOp::Read { .. }));
-            Reads(reads.map(|_| Some(1).filter(|_| draws.below(3) > 0)).collect())
+            Reads(reads.map(|_| (draws.below(3) > 0).then_some(1)).collect())
         })
     })
 }

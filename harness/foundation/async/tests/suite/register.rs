@@ -37,7 +37,7 @@ const RECORD: usize = 16;
 
 fn replay(log: &[u8]) -> BTreeMap<u64, u64> {
     let number = |bytes: &[u8]| u64::from_le_bytes(bytes.try_into().unwrap());
-    log.chunks_exact(RECORD).map(|record| (number(&record[..8]), number(&record[8..]))).collect()
+    log.as_chunks::<RECORD>().0.iter().map(|record| (number(&record[..8]), number(&record[8..]))).collect()
 }
 
 async fn server(cx: AsyncContext<Register>, acks_early: bool) {

@@ -103,8 +103,8 @@ impl File {
     fn kept_writes(&self, written: Written, atomic: usize, draws: &mut Draws) -> Vec<Kept> {
         let size = atomic.max(SECTOR);
         let mut sectors: BTreeMap<usize, Sector> = BTreeMap::new();
-        for index in 0..self.pending.len() {
-            let range = self.pending[index].range();
+        for (index, write) in self.pending.iter().enumerate() {
+            let range = write.range();
             if !range.is_empty() {
                 for number in range.start / size..=(range.end - 1) / size {
                     sectors.entry(number).or_default().writes.push(index);

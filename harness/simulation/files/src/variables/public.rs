@@ -134,7 +134,7 @@ fn percent_decoded(text: &str) -> String {
             .and_then(|(code, rest)| Some((u8::from_str_radix(code, 16).ok()?, rest)))
         {
             Some((byte, rest)) => bytes.extend([byte].into_iter().chain(rest.bytes())),
-            None => bytes.extend([b'%'].into_iter().chain(part.bytes())),
+            None => bytes.extend("%".bytes().chain(part.bytes())),
         }
     }
     String::from_utf8_lossy(&bytes).into_owned()

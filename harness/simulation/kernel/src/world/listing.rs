@@ -48,7 +48,8 @@ impl<S: System> World<S> {
         let is_ready = |(host, node): (u32, &Option<S::Node>)| {
             !self.hosts.is_down(host) && node.as_ref().is_some_and(|node| node.awaits().is_none())
         };
-        Some(self.points.as_ref()?.last_change).filter(|_| (0..).zip(self.hosts.nodes()).all(is_ready))
+        let last_change = self.points.as_ref()?.last_change;
+        (0..).zip(self.hosts.nodes()).all(is_ready).then_some(last_change)
     }
 
     #[inline(always)]

@@ -318,8 +318,12 @@ impl Monitor<Probe> for NoteRecorder {
     fn on_crash(&mut self, at: Time, node: NodeId, world: &dyn View<Probe>) -> Verdict {
         assert!(world.node(node).is_none(), "a crashed node has no memory");
         let content = world.disk(node).cached("records").unwrap_or_default();
-        let records =
-            content.chunks_exact(RECORD).filter(|record| record.iter().any(|&byte| byte != 0)).count();
+        let records = content
+            .as_chunks::<RECORD>()
+            .0
+            .iter()
+            .filter(|record| record.iter().any(|&byte| byte != 0))
+            .count();
         self.note(at, node, Note::Crashed { records: records as u64 })
     }
 }

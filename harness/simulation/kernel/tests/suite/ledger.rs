@@ -89,7 +89,7 @@ fn decode(record: &[u8]) -> [u64; 3] {
 
 /// The records of a file up to the first one that is missing or, if `checked` is set, torn.
 fn read(file: &[u8], checked: bool) -> Vec<(u64, u64)> {
-    let records = file.chunks_exact(RECORD).map(decode);
+    let records = file.as_chunks::<RECORD>().0.iter().map(|record| decode(record));
     let whole = |[number, value, check]: [u64; 3]| number > 0 && (!checked || check == mix(value, number));
     records.take_while(|&record| whole(record)).map(|[number, value, _]| (number, value)).collect()
 }

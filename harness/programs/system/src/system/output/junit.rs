@@ -7,19 +7,20 @@ use super::text::excerpt;
 
 /// Each test that has run, with its message if it has failed. The names of skipped ones are added to `skipped`. Other XML has none, and a file that is cut off has those before the cut.
 pub(crate) fn tests_in(xml: &[u8], skipped: &mut Vec<String>) -> Vec<(String, Option<String>)> {
-    let (mut reader, mut tests, mut is_open) = (Reader::from_reader(xml), Vec::new(), false);
+    let xml = String::from_utf8_lossy(xml);
+    let (mut reader, mut tests, mut is_open) = (Reader::from_str(&xml), Vec::new(), false);
     loop {
         let (tag, has_content) = match reader.read_event() {
             Ok(Event::Start(tag)) => (tag, true),
             Ok(Event::Empty(tag)) => (tag, false),
             Ok(Event::End(tag)) => {
-                is_open &= !is_named(tag.name().as_ref(), "testcase");
+                is_open &= tag.name().as_ref() != "testcase";
                 continue;
             }
             Ok(Event::Eof) | Err(_) => return tests,
             Ok(_) => continue,
         };
-        let is = |name| is_named(tag.name().as_ref(), name);
+        let is = |name: &str| tag.name().as_ref() == name;
         if is("testcase") {
             let parts = [attribute(&tag, "classname"), attribute(&tag, "name")];
             tests.push((Vec::from_iter(parts.into_iter().flatten()).join("::"), None));
@@ -35,15 +36,9 @@ pub(crate) fn tests_in(xml: &[u8], skipped: &mut Vec<String>) -> Vec<(String, Op
     }
 }
 
-fn is_named(own: impl AsRef<[u8]>, name: &str) -> bool {
-    own.as_ref() == name.as_bytes()
-}
-
 fn attribute(tag: &BytesStart<'_>, name: &str) -> Option<String> {
     let value = tag.try_get_attribute(name).ok()??;
-    let raw: &[u8] = value.value.as_ref();
-    let raw = String::from_utf8_lossy(raw);
-    let text = quick_xml::escape::unescape(&raw).unwrap_or(raw.clone());
+    let text = quick_xml::escape::unescape(&value.value).unwrap_or(value.value.clone());
     text.lines().next().filter(|line| !line.is_empty()).map(excerpt)
 }
 
@@ -66,5 +61,7 @@ mod tests {
         );
         assert_eq!(tests_in(b"<project><name>\xff</name></project>", &mut skipped), []);
         assert_eq!(skipped, ["is skipped"]);
+        let latin = b"<a><out>\xe9</out><testcase name='b'><failure/></testcase></a>";
+        assert_eq!(tests_in(latin, &mut skipped), [("b".to_owned(), failed("it has failed"))]);
     }
 }

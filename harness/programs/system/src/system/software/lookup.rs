@@ -140,7 +140,8 @@ fn is_of_system(folder: &Path) -> bool {
 fn own_folders() -> Vec<PathBuf> {
     let executable = env::current_exe().unwrap_or_default();
     let Some(folder) = executable.parent() else { return Vec::new() };
-    let above = folder.parent().filter(|_| folder.ends_with("deps") || folder.ends_with("examples"));
+    let above = stormglass_core::cargo_layout::profile_of_test(&executable)
+        .or_else(|| folder.parent().filter(|_| folder.ends_with("examples")));
     [folder].into_iter().chain(above).map(Path::to_owned).collect()
 }
 

@@ -52,7 +52,7 @@ impl Node<Store> for Server {
         let file = cx.disk().open("log").unwrap();
         cx.disk().sync_directory();
         let log = cx.disk().read(file).unwrap().to_vec();
-        for record in log.chunks_exact(16) {
+        for record in log.as_chunks::<16>().0 {
             let [key, value] =
                 [&record[..8], &record[8..]].map(|half| u64::from_le_bytes(half.try_into().unwrap()));
             self.values.insert(key, value);
