@@ -28,6 +28,10 @@ mod guides {
     struct Storms;
     #[doc = include_str!("reference/injection.md")]
     struct Faults;
+    #[doc = include_str!("reference/settings.md")]
+    struct Settings;
+    #[doc = include_str!("reference/histories.md")]
+    struct Histories;
     #[doc = concat!("```test_harness\n", include_str!("watched_store.rs"), "```")]
     struct WatchedStore;
 }

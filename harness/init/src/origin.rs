@@ -1,17 +1,6 @@
 //! Where this program came from.
 //!
-//! A new crate gets Stormglass from where the command came from.
-//!
-//! | the command was | `Cargo.toml` names |
-//! |---|---|
-//! | installed from git | that URL, without a password or token, and that commit |
-//! | installed from a clone | the clone's remote `origin`, and the newest commit that both have; without a remote, the path of the clone |
-//! | a wheel or an archive | the URL that was passed to `just dist`, and the commit that it built |
-//! | installed from a registry | its version |
-//! | started by `cargo run` in a clone | the path of the clone |
-//!
-//! `init` warns if the dependency works only on your machine. `--stormglass URL` and `--rev REVISION` choose another one. You need them if you have
-//! moved the program out of cargo's `bin` folder, because it reads its origin from cargo's record of the installation.
+//! `docs/reference/init.md` says how a new crate depends on it.
 
 use std::path::{Path, PathBuf};
 use std::process::Command;

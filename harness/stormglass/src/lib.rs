@@ -29,22 +29,7 @@
 //! | let code use real files, sockets or clocks | [`outside`] |
 //! | run scenarios with `cargo test` | [`testing`] |
 //!
-//! # Features
-//!
-//! All but `hosts` and `proptest` are on by default. Running, minimizing, blaming and keeping failures need none of them.
-//!
-//! | feature | adds |
-//! |---|---|
-//! | `report` | the HTML pages of sweeps, and the command `compare` |
-//! | `junit` | results as JUnit XML |
-//! | `formats` | the command `check`, which reads the histories of other tools |
-//! | `isolation` | the checker of isolation levels |
-//! | `fleet` | the command `fleet`: sweeps on many machines |
-//! | `setup` | the commands `init` and `completions` |
-//! | `programs` | the system `programs`, whose nodes are unmodified Linux programs, and the command `doctor` |
-//! | `hosts` | `Hosts`, whose nodes are closures on tokio |
-//! | `span-filters` | log filters that name spans and fields, beyond `raft=debug,warn` |
-//! | `proptest` | strategies that generate plans and histories |
+//! `docs/reference/init.md` lists the features of this crate.
 
 pub use stormglass_check as check;
 

@@ -72,7 +72,7 @@ fn every_link_works() {
     assert!(broken.is_empty(), "broken links:\n{}", broken.join("\n"));
 }
 
-/// A rule belongs on a page that has a title and a place in the navigation. `header_reference.rs` copies rules from the source.
+/// A rule belongs on a page that has a title and a place in the navigation.
 #[test]
 fn no_page_for_users_links_to_the_source() {
     for page in manual().iter().filter(|page| !page.parent().unwrap().ends_with("decisions")) {

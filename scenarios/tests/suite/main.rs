@@ -35,7 +35,6 @@ mod formulas;
 mod generated_drills;
 mod generated_tables;
 mod help;
-mod header_reference;
 mod hunt;
 #[cfg(all(target_os = "linux", target_arch = "x86_64"))]
 mod identity;

@@ -98,6 +98,19 @@ fn every_documented_variable_exists() {
 }
 
 #[test]
+fn the_pages_that_comments_name_exist() {
+    let mut missing = BTreeSet::new();
+    for (file, _) in CODE.iter() {
+        let text = fs::read_to_string(file).unwrap();
+        let comments = text.lines().filter(|line| line.trim_start().starts_with("//"));
+        let pages = comments.flat_map(|line| between('`', line)).filter(|it| it.starts_with("docs/"));
+        let root = Path::new(env!("CARGO_MANIFEST_DIR")).join("..");
+        missing.extend(pages.filter(|it| !root.join(it).exists()).map(|it| (file, it.to_owned())));
+    }
+    assert!(missing.is_empty(), "{missing:#?}");
+}
+
+#[test]
 fn the_page_on_the_cache_has_every_option_for_it() {
     let (page, help) = (read("docs/reference/cache.md"), crate::help::of("unpack"));
     let section = help.split_once("Cache options:\n").unwrap().1.split("\n\n").next().unwrap();

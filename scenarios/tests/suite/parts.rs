@@ -31,7 +31,7 @@ fn the_monitors_of_the_other_parts_find_their_bugs_in_the_deployment() {
 fn each_check_of_a_part_runs_in_the_deployment_or_its_documentation_says_why_not() {
     let registry = registry();
     let checks = |system| registry.get(system).unwrap().checks().into_iter().map(|check| check.name);
-    let page = include_str!("../../../systems-under-test/deployment/src/parts.rs");
+    let page = include_str!("../../../docs/reference/systems/deployment.md");
     let (_, reasons) = page.split_once("| does not run |").unwrap();
     let (reasons, _) = reasons.split_once("\n\n").unwrap();
     for check in

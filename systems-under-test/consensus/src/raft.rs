@@ -2,43 +2,7 @@
 //! version), with extensions from Ongaro's dissertation *Consensus: Bridging Theory and Practice* (Stanford 2014).
 //! "Figure" and "§" refer to the paper, "dissertation §" to the dissertation.
 //!
-//! **Promise.** Clients see a single copy of the state machine, which executes each operation once. It makes progress while a majority of
-//! the voters is running and connected.
-//!
-//! **Assumptions.** Servers can crash, but keep what they have synced. Messages can be lost, delayed, duplicated and reordered; with
-//! `checksums` also corrupted. Safety depends on clocks only with `lease-reads`: then none may drift by more than `max-drift-ppm`.
-//!
-//! ```text
-//!  client         candidate, then leader          follower
-//!    │                     │──── RequestVote ───────▶│
-//!    │                     │◀─────── Vote ───────────│  after the sync of the vote
-//!    │───── Request ──────▶│─── AppendEntries ──────▶│  InstallSnapshot if the entries are gone
-//!    │◀───── Reply ────────│◀───── Appended ─────────│  after the sync of the entries
-//!    │                     │───── TimeoutNow ───────▶│  to hand over
-//! ```
-//!
-//! | part of the protocol | where | source |
-//! |---|---|---|
-//! | the state of a server | `replica`, `term_and_vote` | Figure 2, "State" |
-//! | elections, pre-vote, check-quorum | `election` | §5.2, §5.4.1; dissertation §4.2.3, §6.2, §9.6 |
-//! | replication by the leader, with pipelining and batches | `replication`, `progress` | §5.3; dissertation §10.2 |
-//! | storage by a follower | `follower` | §5.3, Figure 2, "AppendEntries RPC" |
-//! | commit and apply | `commit` | §5.3, §5.4.2, Figure 8 |
-//! | snapshots | `snapshot` | §7, Figure 13 |
-//! | reads | `read` | §8; dissertation §6.4 |
-//! | reads under a lease | `lease` | dissertation §6.4.1 |
-//! | membership changes, learners | `membership`, `admin` | dissertation §4.1, §4.2 |
-//! | leader transfer | `handover` | dissertation §3.10 |
-//! | clients, exactly-once execution | `client`, [`ExactlyOnce`](stormglass_kit::ExactlyOnce) | §8; dissertation §6.3 |
-//! | commands that the leader proposes by itself | `own_commands` | |
-//! | the log, in memory and on stable storage | [`stormglass_kit`] | §5.1, §5.3 |
-//! | Raft in the nodes of a system | `part` | |
-//! | planted bugs | `bugs` | see `mirrors` of each bug |
-//! | monitors for the invariants | `monitors` | Figure 3 |
-//!
-//! The most important rule: **a server sends a message that promises durability only after the sync of that data has completed.**
-//! Message and timer handlers change only memory. Then `replica::Replica::persist_and_respond` writes the changes, starts syncs, and
-//! sends the messages whose data is durable.
+//! `docs/reference/systems/raft.md` describes how it works, and what it promises.
 //!
 //! # Design
 //!

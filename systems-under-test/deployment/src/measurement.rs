@@ -1,24 +1,6 @@
 //! What clients have experienced in a finished run: its judges, and its figures with their predictions.
 //!
-//! # Formulas
-//!
-//! ```sh
-//! stormglass run formulas/two-regions --seeds 3
-//! ```
-//!
-//! In `formulas/one-region`, `two-regions` and `three-regions`, active regions fail at random.
-//!
-//! | figure | prediction |
-//! |---|---|
-//! | `enough regions up` | 1 − ∏(1 − Aᵢ) with A = MTBF / (MTBF + MTTR); for active–passive designs, the probability of a majority |
-//! | `availability`, `client availability` | `enough regions up`, minus the rate of failovers × (detection + TTL / 2 + round trips), minus the rate of restarts × their time |
-//! | `RTO` in a drill | detection, then the later of promotion and DNS |
-//! | `RPO` in a drill | zero for an outage, because writes are shipped when they are acknowledged; `rpo` for a cut |
-//! | `latency` in a drill | copy + consensus + balance |
-//!
-//! The formula for RTO is somewhat too low for active–passive designs. It leaves out elections in the directory, name servers that do not
-//! answer, and detours through a standby region. The measured RPO ends at the last lost write, so it is a little below its prediction. The
-//! writes of probes count for `loss-within-rpo`, but not in the figures.
+//! `docs/reference/systems/deployment.md` has the rules.
 
 pub(crate) mod formulas;
 mod figures;

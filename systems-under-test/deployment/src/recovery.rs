@@ -10,15 +10,7 @@
 //!
 //! Source: *Disaster Recovery of Workloads on AWS*, for the four strategies.
 //!
-//! # Limits
-//!
-//! - A restore of some keys takes the time of their whole classes. It begins again if its node crashes or stops leading.
-//! - A leader keeps the changes since its last backup in memory, up to 100,000 of them. If it has been replaced, a restore to such a time reaches only its last backup.
-//! - A restore does without the backups in an object store that is silent for `detection`, if another one has a backup. They may have been closer to its target.
-//! - A restore begins only when its leader has served all keys for twice `attempt-timeout`, so that clients that have waited for a failover are served in between.
-//! - `backups-kept` limits how far back a restore can go. Every change of the leader uses one of them.
-//! - `standby = "backup"` needs exactly two regions that serve clients, and `serve-alone`. When the old primary returns, it discards the writes that the backup lacked,
-//!   also those that it acknowledged behind a `wan-cut`.
+//! `docs/reference/systems/deployment.md` has the rules.
 
 mod power;
 mod seed;

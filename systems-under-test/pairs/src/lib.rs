@@ -9,28 +9,9 @@
 //!
 //! The library must not use the crate `stormglass`: it would call the unoptimised copies of generic functions in the command line.
 //!
-//! # Results
+//! `docs/reference/systems/replication.md` has the results, and the recipes that compile this code.
 //!
-//! ```sh
-//! just pairs 20000
-//! just pair replay chain/ledger --seed 7
-//! ```
-//!
-//! Each cell shows how many seeds ran, violated a check, and stayed undecided. In brackets is the number of seeds until the judge found the planted bug.
-//!
-//! | protocol | planted bug | key-value | lock-table | directory | ledger |
-//! |---|---|---|---|---|---|
-//! | raft | `no-dedupe` | 20000 / 0 / 0 (1) | 20000 / 0 / 0 (1) | 20000 / 0 / 0 (1) | 20000 / 0 / 0 (1) |
-//! | multi-paxos | `own-log-only` | 20000 / 0 / 0 (42) | 20000 / 0 / 0 (142) | 20000 / 0 / 0 (43) | 20000 / 0 / 0 (42) |
-//! | passive | `ack-before-send` | 20000 / 0 / 0 (4) | 20000 / 0 / 0 (4) | 20000 / 0 / 0 (4) | 20000 / 0 / 0 (4) |
-//! | active | `own-log-wins` | 20000 / 0 / 0 (21) | 20000 / 0 / 0 (21) | 20000 / 0 / 0 (21) | 20000 / 0 / 0 (21) |
-//! | chain | `commit-before-tail` | 20000 / 0 / 0 (3) | 20000 / 0 / 0 (158) | 20000 / 0 / 0 (17) | 20000 / 0 / 0 (1) |
-//!
-//! A storm is short: it has three replicas, about 70 operations and 19 faults. The monitors of the protocol watch it. A judge replays the
-//! history on a single copy of the state machine, and another one checks that leaders end silent sessions. The planted bug must be found from the history
-//! alone. The shipped systems have longer storms, in clusters of many sizes.
-//!
-//! Only these recipes compile the code. A new protocol needs two lines in `protocols.rs` and a file in `storms`.
+//! A new protocol needs two lines in `protocols.rs` and a file in `storms`.
 //!
 //! # Design
 //!

@@ -15,47 +15,7 @@
 //! Schedulers limit the number of jobs, so a fixed number of workers share the tasks. With 100 workers, worker 7 runs the tasks 7, 107, 207 and so
 //! on, and publishes each result at once.
 //!
-//! # Why the results can be trusted
-//!
-//! - **One build.** The folder remembers which build began the sweep; `stormglass --version` prints yours. Workers of another build are refused,
-//!   because the same seeds may be other runs there.
-//! - **One scenario.** Workers read the scenario from the folder. If you edit its file, the running sweep does not change, and the next
-//!   `fleet run` says what is different.
-//! - **A canary.** Each worker first repeats a run with a planted bug of the system. If its checks do not find the bug, it publishes nothing.
-//! - **Determinism.** If a range is run twice, both results must be equal, down to the digest of every run. Otherwise `fleet status` shows an alarm,
-//!   and `fleet report` fails.
-//! - **Crashes.** If a range ends its worker process, by a stack overflow for example, each half is tried alone, until the seed is known. The
-//!   report shows it as a violation of `abort`.
-//!
-//! # Results of another build
-//!
-//! `fleet status` and `fleet report` also read a folder that another build wrote, for example before an upgrade. The report shows the same totals, kinds of
-//! failures, first seeds and exit code, in every format. It runs no seed, and says `NOT REPLAYED`. It lacks what only a replay gives:
-//!
-//! - Failures have no timeline and are not minimized. Their descriptions show `#` in place of names and numbers.
-//! - The check that could not decide a run is shown as `unrecorded`, and a planted bug is shown with only one of the checks that found it.
-//! - The seed that found a planted bug is not tried without the bug.
-//! - `--html` and `--effort` have no effect, and a warning says so.
-//!
-//! To debug the failures later, keep a copy of the program beside the folder.
-//!
-//! # The folder
-//!
-//! | file | content |
-//! |---|---|
-//! | `manifest.json` | the scenarios, their seeds, and the build |
-//! | `inputs.json` | only for real programs: the size and checksum of the files that they read |
-//! | `results/lock/storm/0-20.json` | the result of the seeds from 0 to before 20: totals, and the first seeds of each kind of failure; for real programs, a kind is a checksum |
-//! | `logs/` | the output of workers on Slurm |
-//!
-//! Nothing else is needed to continue or to report. To run a range again, remove its file.
-//!
-//! The file system must support hard links, or renaming without replacing (`RENAME_NOREPLACE`), because that is how a result appears completely and only
-//! once. Mounted object stores such as Mountpoint for Amazon S3 may support neither. `fleet run` then fails when it writes the manifest, before any worker
-//! starts.
-//!
-//! If workers run as other users, create the folder first and let their group write to it, for example with `install -d -m 2775 -g testers /shared/night`.
-//! The folders inside it get the same permissions. Files follow the umask, which must let the group read them.
+//! `docs/reference/fleet.md` has the rules.
 //!
 //! # Design
 //!

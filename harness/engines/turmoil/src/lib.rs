@@ -9,27 +9,7 @@
 //! [`net`], [`fs`] and [`task`] replace tokio's modules with these names. On Linux, the clocks of `std` are virtual and random numbers follow the
 //! seed, and a run fails if it uses a real socket, writes a real file or starts a thread: see [`Real`](stormglass_core::real::Real).
 //!
-//! # The page and blame of an application
-//!
-//! The state of a host shows the values that it has passed to `host.show` and not dropped, printed with `Debug`. They are read at the end of each millisecond in which the
-//! host has an event on the page. A mutex that is held then shows `<locked>`, and a millisecond that ends in a panic has no state. `Debug` runs outside of the
-//! host, so it must not read a clock. If it changes the run, the page leaves out all states and says so.
-//!
-//! The page and `blame` name the faults that a failure needs, and the moment from which it was inevitable. Each attempt repeats the
-//! run from its beginning, so a run of several seconds may need `blame --effort more`. The attempts vary the network, the disks and new calls of `host.draws()`.
-//! They do not vary `select!`, `thread_rng` or a generator that the host already has, so a failure that depends on these can wrongly look inevitable.
-//!
-//! # Panics in an application
-//!
-//! A panic in any task violates the check `panic`, even if the program catches it. The run ends, and the next seed runs. An error returned by `serve`
-//! or `client` violates the same check.
-//!
-//! Destructors run when a host crashes and when the run ends. Their panics are violations too, unless a destructor tried to use the disk, which is
-//! gone by then.
-//!
-//! If a destructor panics while another panic unwinds, Rust prints `aborting` and aborts. tokio can cause that too, when it drops connected tasks
-//! after a panic. On Unix, only the thread of that run stops: the run is a violation with its first panic, and the next seed runs. The memory of
-//! such a run is never freed, so run many failing seeds with `fleet`.
+//! `docs/reference/turmoil.md` has the rules.
 
 mod current;
 pub mod fs;

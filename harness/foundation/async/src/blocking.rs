@@ -6,36 +6,7 @@
 //! Engines want files that are `Send + Sync + 'static`. So a [`File`] holds no reference to the stack or the disk: it finds both in a
 //! thread-local that names the running call.
 //!
-//! # What the code sees
-//!
-//! | call | what happens |
-//! |---|---|
-//! | `file.read(offset, buffer)`, `write(offset, bytes)`, `len()`, `set_len(len)` | uses the page cache, and takes no virtual time; a read past the end fails with `UnexpectedEof` |
-//! | `io.file`, `exists`, `rename`, `remove` | changes or reads names in the cache; there is one directory |
-//! | `file.sync()`, `io.sync_directory()` | suspends the code until the disk answers; other nodes run meanwhile |
-//! | `io.wait(future)` | suspends the code until a message, a sleep or any other future is ready |
-//!
-//! The closure can be the whole server, or a single operation between two `.await`s. Files stay valid from one call of `blocking` to
-//! the next. The stack has 2 MiB.
-//!
-//! **At a crash**, the call in which the code waits returns an error. So does every later call, and none reaches the disk: a destructor cannot
-//! mark the database as cleanly closed. The result of the code, or its panic, is discarded. The same happens if a timeout drops the future.
-//!
-//! # Mistakes
-//!
-//! Each is reported with the node and the virtual time.
-//!
-//! | mistake | result |
-//! |---|---|
-//! | a loop that uses files and never waits | the run fails after a million calls or 256 MiB of writes |
-//! | a loop without any call, or a deadlock | it cannot be interrupted; the watchdog reports it after a minute of real time, and ends the command after two |
-//! | a file that is kept across a crash, used by another node, or used outside `blocking` | the run fails |
-//! | a new thread, a real file or a sleep | it is refused, and the run fails |
-//!
-//! All nodes share one thread: do not hold a global lock during a sync.
-//!
-//! If an engine panics and its destructor panics too, for example at a poisoned mutex, Rust aborts, and the command ends at that seed. Keep such an engine in a
-//! `ManuallyDrop`, and drop it explicitly on the ordinary paths.
+//! `docs/reference/async.md` has the rules.
 
 mod boot;
 mod call;

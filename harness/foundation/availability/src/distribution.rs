@@ -1,12 +1,6 @@
 //! Distributions of durations, pooled over any number of runs in bounded memory.
 //!
-//! `run --availability` and `compare` show the mean, median, p99 and maximum of `time without a leader`, `failover time` and `request latency`. They pool
-//! the samples of all runs. The mean and the maximum are exact, and a percentile is less than 0.4 % too high. With `--format json`, they are in
-//! `distributions`, in seconds. The JSON of `run --availability` also contains the figures that every system shares, in `measures`.
-//!
-//! A run records when nodes become leaders, but not when they step down. The time without a leader therefore begins with the leader's last crash, or else with
-//! the last fault that hit it. There is no sample without such a fault, or if a write was due and succeeded before the next election, which shows that
-//! some node still led.
+//! `docs/reference/measures.md` has the rules.
 
 use stormglass_core::sorted::SortedMap;
 use stormglass_core::time::Duration;

@@ -1,25 +1,6 @@
 //! Lost writes: those that the system reports, and those that reads reveal.
 //!
-//! A write is lost if the service that survives lacks it, even if the write returns later with its node.
-//!
-//! Reads reveal such writes, whatever the system reports. This holds for the reads during each fault, and after a fault that destroys more data than the
-//! system is meant to survive. But a read reveals a loss only until the key is written again, so with few keys, most losses are missed. In a drill, the table
-//! of checks counts the overwritten keys, and a bound that their writes may exceed is undecided.
-//!
-//! A system should report its losses from a monitor, with `Monitor::retractions`, as `deployment`, `cross-region`, `backup` and `passive-replication` do.
-//! Figures that a monitor calls `lost writes` and `RPO` are judged too. In either case, the bounds need `SystemUnderTest::lost_writes_found_by`.
-//!
-//! A reported loss ends with its last write. A loss that reads reveal ends with the fault, or with its last write if that is later. If a client repeats
-//! a write whose loss was reported, the writes that it overwrites are not lost.
-//!
-//! Programs report no losses. Reads do not show what took a write, so the first of these rules that applies decides to which loss it belongs:
-//!
-//! 1. If the previous write of the same client is lost too, both belong to one loss. A crash between them ends this if it hit the old leader or, without
-//!    leaders, if the client got an error.
-//! 2. A write belongs to the first failover whose old leader can have acknowledged it: until the next election, or while that leader was cut off and no
-//!    fault hit a later one. So a loss without a fault is charged to a later failover, with a long RPO.
-//! 3. Without such a failover, it belongs to the next crash of any node, or to one that happened while its answer was on the way.
-//!    In a system with leaders, such a loss violates every bound on losses.
+//! `docs/reference/measures.md` has the rules.
 
 use std::collections::BTreeSet;
 

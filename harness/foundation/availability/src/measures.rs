@@ -1,23 +1,6 @@
 //! Every measure of a run. Bounds, figures and pages read them here, so they all show the same numbers.
 //!
-//! # What is an outage
-//!
-//! A *gap* is a time in which requests wait and none succeeds. A gap is an outage if one of these holds:
-//!
-//! - A request was sent and failed in it.
-//! - It lasts 500 ms, and three times as long as a fast answer (the lower quartile).
-//! - It lasts ten times as long as the median answer, and ten requests became due in it.
-//!
-//! The first success of another client ends an outage of the whole system, also if the failing client keeps failing. Time without requests counts as
-//! neither uptime nor downtime if it lies between the chaos phase and the last phase, or is longer than `quiet` and than 25 median intervals.
-//!
-//! A client that sends rarely sees only a part of an outage, so the requests of the other clients in its region take the place of its own. After a fault or a failback,
-//! each client may wait once because its address is stale. The longer of that wait and the outage counts. If most first requests still fail after
-//! the service is back, only the failures of further requests show how long it was away. The result is an estimate, which can be too high or too low.
-//! If only some keys are away, a client that waits for one of them sends nothing else, so patient clients have more downtime than impatient ones.
-//!
-//! `shortest` in `[availability.measured]` replaces the three rules with a fixed length, if it is not the default of 500 ms. The library function
-//! `stormglass_availability::measure` has no plan, so it always uses `shortest` and `quiet` as they are.
+//! `docs/reference/measures.md` has the rules.
 
 use stormglass_core::figure::Figure;
 use stormglass_core::time::{Duration, Time};

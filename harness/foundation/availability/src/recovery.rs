@@ -1,18 +1,6 @@
 //! Recovery times: how long each client was without service, counted from the fault that took it away.
 //!
-//! A client's time starts with the fault that began between its last success and its first failure. Without such a fault, it starts with that
-//! failure. If other clients were served long before this client sent its request, the time before the request counts at most as long as the client then waited.
-//!
-//! The time ends with the next success. If the client paused for much longer than it then waited, the time ends with its last failure, or with the outage of
-//! its region. That outage also ends with its last failure if the clients paused for most of it.
-//!
-//! A client does not wait while a fault stops it or cuts its region off. Afterwards its wait continues, without the length of the cut. The whole wait behind
-//! a `wan-cut` is the figure `RTO of clients behind a cut`, which `rto` bounds too.
-//!
-//! A bound is undecided if the waits before and after such a cut exceed it together. It is also undecided if the requests end before the service returns,
-//! and the bound may have been missed. The report of one run shows the largest sample.
-//!
-//! Any success ends a client's time, also that of a read. To bound the time without writes, use `unavailable-at-most` with `of = "each-kind"`.
+//! `docs/reference/measures.md` has the rules.
 
 use std::ops::Range;
 

@@ -1,15 +1,6 @@
 //! The requests of a run as their users made them.
 //!
-//! A client sends one request at a time. While it waits for an answer, more requests become due. They count from that moment, also if they
-//! are never sent. Otherwise a blocked client would hide the outage that blocks it (G. Tene calls this *coordinated omission*).
-//!
-//! - A waiting request has failed if its client gave up on another one that it sent in the meantime, because its own time limit has passed too.
-//!   A client that never gives up turns an outage into latency. Bound `availability` or `p99` for such a client.
-//! - A request that was never sent has failed, unless its phase ended before it had waited as long as an outage.
-//! - The start-up does not count. It lasts until the end of the warm-up and the first success, but never beyond the first fault.
-//! - Requests do not wait while their client is dead.
-//! - A client that does not hold a lock may refuse `use` and `release` by itself, in no time. These count only among the operations of their
-//!   kind, so they end no outage of the service.
+//! `docs/reference/measures.md` has the rules.
 
 pub(super) mod results;
 

@@ -18,25 +18,7 @@
 //!
 //! The engine decides how long a sync takes. A disk is a plain value that can be cloned.
 //!
-//! # Faults
-//!
-//! A node reads from a page cache, and a power loss leaves only what is on the disk. A *page* is a sector of 512 bytes, or `atomic-write` if that
-//! is larger. For programs, the pages of a failed sync have at least the 4,096 bytes that they have in Linux.
-//!
-//! | fault | what happens |
-//! |---|---|
-//! | a power loss | Any subset of the unsynced pages survives, and a prefix of the unsynced creations, renames and removals. |
-//! | `fail-sync`, `fail-sync-once` | The sync has written any subset of its pages. The cache still shows the others, but later syncs skip them. After another write to such a page, the next sync writes all of it. |
-//! | `full-disk` | A node cannot create a file, make one longer, or write into a hole that `set_len` or a write behind the end has left. |
-//! | `bit-rot` | Different bits flip in the durable content of files that are not deleted. |
-//!
-//! Failed syncs follow Rebello et al., *Can Applications Recover from fsync Failures?* (ATC 2020). The model has these limits:
-//!
-//! - The cache evicts nothing. Reads show bit rot, misdirected writes and the losses of a failed sync only after a power loss, or with `read_direct`.
-//! - A failed sync never reverts the cache, reports its error late, or makes the file system read-only. Real file systems differ in these points.
-//! - A write does not repair bit rot elsewhere in its page, and a block never shows the old content of another file.
-//! - Bit rot spares names and lengths, and a misdirected write stays within its file.
-//! - A full disk has no size. Deleting a file frees no space, overwriting needs none, and syncs never fail for lack of it.
+//! `docs/reference/injection.md` has the rules.
 //!
 //! # Design
 //!

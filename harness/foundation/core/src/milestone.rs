@@ -1,24 +1,6 @@
 //! Milestones: the few events of a system that show the course of an incident. The page of a run marks them in its charts.
 //!
-//! A system chooses them in [`System::milestone`](crate::system::System::milestone).
-//!
-//! ```text
-//! fn milestone(event: &Event, cluster: &Cluster) -> Option<Milestone> {
-//!     match event {
-//!         Event::Suspected(region) => {
-//!             Some(Milestone::new(MilestoneKind::Detection, format!("suspects {}", cluster.region_name(*region))))
-//!         }
-//!         Event::ShardMoved(shard) => Some(Milestone::new(MilestoneKind::Other("rebalancing"), format!("moves {shard}"))),
-//!         _ => None,
-//!     }
-//! }
-//! ```
-//!
-//! The kinds are `Change`, `Detection`, `Failover`, `Restore`, `Promotion`, `Dns`, `Alert`, `Rollback`, `Failback`, `Resolution` and `Other`. Nodes that
-//! report the same text one after another share a mark. If an event repeats a state, such as the current routes, add `.state_of(StateOf::System)` or
-//! `.state_of(StateOf::Host)` to mark only its changes. A page shows the first 300 marks of each kind, and says how many it lacks.
-//!
-//! A tokio application has `Application::milestone` instead.
+//! `docs/reference/pages.md` has the rules.
 
 /// A step of an incident, such as the detection of an outage or the promotion of a standby.
 #[must_use]

@@ -1,35 +1,6 @@
 //! Monitors: checks of the state of nodes and disks while a run is in progress.
 //!
-//! A monitor finds violations that clients cannot see: two leaders in one term, or a committed entry that is on only one disk. It
-//! reads the system but never changes it. A monitor stores what it needs from earlier events, in bounded memory.
-//!
-//! # What else a monitor can use
-//!
-//! | method | use it to |
-//! |---|---|
-//! | `View::node` | read the state of a state machine; `None` while the node is down |
-//! | `View::disk` | check that a promise is on disk when it is made |
-//! | `View::clock` | check a lease by the clock of its holder |
-//! | `View::faults`, `View::calm_since`, `View::loses_messages` | demand progress only after the faults have ended, and on a reliable network |
-//! | `Monitor::on_crash` | check what a crash has left on the disk |
-//! | `Monitor::on_client_event` | check an event that a client has reported |
-//! | `Verdict::unknown("limits", …)` | stop the run at once, so that no other check judges its missing rest |
-//! | `Monitor::on_end` | check that all replicas agree in the end |
-//! | `Monitor::figures` | report a measurement, such as the time to recover |
-//! | `Monitor::coverage` | count the cases that it judged and excused, so that a report shows when it had nothing to judge |
-//! | `Monitor::retractions` | report the writes that a failover lost |
-//! | `View::disturbances` | ask what each fault does and can explain, instead of comparing its name |
-//! | `SystemUnderTest::promising_after_loss` | keep a check that holds even after faults have destroyed more data than the budget allows |
-//! | `Monitor::reads` | save the calls for events that the monitor ignores, if the system numbers their kinds with `System::frequent_kind` |
-//!
-//! # Good monitors
-//!
-//! - Check a promise of the protocol, such as one leader per term. Do not repeat its code: the copy would have the same bug.
-//! - Report facts, and let the monitor judge. A node that has a bug does not know it.
-//! - Name the nodes and both contradicting values in the summary.
-//! - A node can crash in the step in which it reports an event. `View::node` is then already `None`, and `on_crash` follows the event.
-//! - In `on_end`, do not blame what began just before the end. `Verdict::after_settling` makes a violation undecided if the last fault is too recent.
-//! - Do little work per event. Keep a maximum or a hash, not the whole history.
+//! `docs/reference/monitors.md` has the rules.
 
 use crate::clock::LocalClock;
 use crate::cluster::Cluster;

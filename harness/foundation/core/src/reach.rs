@@ -4,27 +4,7 @@
 //! [`Context::sometimes`](crate::context::Context::sometimes), and a sweep counts the runs that reached each of them. Counting has no effect
 //! on the run, so adding a condition changes no digest and no saved plan.
 //!
-//! | in | write |
-//! |---|---|
-//! | a state machine or an async node | `cx.sometimes(name, holds)` |
-//! | a tokio application | `host.sometimes(name, holds)`, and `Application::conditions` |
-//! | a monitor, for a condition that spans several nodes | a field of the type `stormglass::core::reach::Reach`. Call its method `sometimes`, and return its `figures()` from `Monitor::figures`. |
-//! | an unmodified program | `sometimes = ["sent a snapshot"]` in its group. Each pattern is a condition that holds when a complete line of the log matches it. |
-//!
-//! A run that panics counts for no condition and no point, and the sweep says how many such runs there were.
-//!
-//! In JSON, the counts are in `reached`, and `never-reached` lists the names that no run reached.
-//!
-//! # Points
-//!
-//! - Only a scenario with a `[nemesis]` turns points on. Two of three seeds have none. The others have each point with a probability of a half.
-//! - A point that is on fires at 2, 10, 25 or 50 % of its visits. It fires only between the warm-up phase and the end of all faults, so the system can
-//!   recover as usual. A point in the code that starts a node can therefore fire only at a restart.
-//! - A point is not a fault, so it excuses nothing. The system must keep all its promises however often it fires.
-//! - `explain` shows the points of a seed, and the story of a failure shows when they fired. The minimizer turns off those that the failure does not
-//!   need, unless the system sets `System::COSTLY`.
-//! - A saved plan lists its points in one line, which you can edit: `buggify = { small-batch = 0.25 }`. A point that you add to the code later is off in
-//!   older plans.
+//! `docs/reference/storms.md` has the rules.
 
 #[allow(missing_docs, reason = "its items are hidden")]
 mod programs;

@@ -1,52 +1,6 @@
 //! Settings of systems: ranges for random values, and validation.
 //!
-//! # Describing settings
-//!
-//! Without further code, `stormglass list settings` shows the names and defaults of your settings. To add their doc comments:
-//!
-//! 1. Run `cargo add schemars@1`. Stormglass already depends on this crate, so no further crate is compiled.
-//! 2. Derive `JsonSchema` for the type as which `[params]` is read, and for your types inside it. In a crate from `init`, this is the system itself.
-//! 3. Name the type where you register the system: `linearizable_kv::<Shop>().described_by::<Settings>()`.
-//!
-//! To report conflicts together, combine the checks with `all_of`, and begin each message with the name of a setting in backquotes.
-//! `setup!` calls the method `check`. Without that macro, call it through `#[serde(try_from)]`.
-//!
-//! ```
-//! use serde::{Deserialize, Serialize};
-//! use stormglass_core::settings::{SettingsError, all_of, nonzero_counts, require};
-//! use stormglass_core::time::Duration;
-//!
-//! #[derive(Serialize, Deserialize)]
-//! #[serde(deny_unknown_fields, rename_all = "kebab-case")]
-//! struct Settings {
-//!     /// How many nodes store each order.
-//!     copies: u32,
-//!     /// How often the primary renews its lease.
-//!     heartbeat: Duration,
-//!     /// How long the primary serves without a renewal.
-//!     lease: Duration,
-//! }
-//!
-//! impl Settings {
-//!     fn check(&self) -> Result<(), SettingsError> {
-//!         all_of(&[
-//!             nonzero_counts(&[("copies", self.copies)]),
-//!             require(self.lease > self.heartbeat, "`lease` must be longer than `heartbeat`"),
-//!         ])
-//!     }
-//! }
-//!
-//! let wrong = Settings { copies: 0, heartbeat: Duration::from_secs(2), lease: Duration::from_secs(1) };
-//! assert_eq!(wrong.check().unwrap_err().to_string().lines().count(), 2);
-//! ```
-//!
-//! For a part with a table of its own, `in_table("raft", self.raft.check())` adds the table to the names in its errors.
-//!
-//! # Conflicts
-//!
-//! Conflicts between settings are reported together. Each is shown at the first of its settings that the scenario or one of its bases has.
-//! An unknown key or an unreadable value is reported first, and alone. The systems `regions` and `programs` report one error at a time, and
-//! `raft-on-volume` reports the conflicts of the volume before those of Raft.
+//! `docs/reference/settings.md` has the rules.
 
 use std::fmt;
 use std::ops::RangeInclusive;

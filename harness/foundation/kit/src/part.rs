@@ -4,57 +4,7 @@
 //! messages, timers and events with [`Embeds`]. This costs nothing at run time. A system that consists of one part embeds it like any
 //! other system.
 //!
-//! # Monitors
-//!
-//! A `PartMonitor` sees the events of its part, crashes, and the part's state in each node of its group.
-//!
-//! | the part runs on | create its monitors with |
-//! |---|---|
-//! | all nodes, or a range of them | a `Group`. Pass the same nodes to `Protocol::new`. |
-//! | several groups, or any nodes | `Group::ALL`, and pass them to `Groups::each`. Each group gets its own copy. |
-//!
-//! If several parts have checks with equal names, `merge_monitors` makes one check of them. `replicated-commit` has two Rafts in one node, and the
-//! deployment has six kinds of parts.
-//!
-//! A system whose `Event` cannot gain a variant keeps the events of a part in an `EventLog` in the node. The monitors read it when the node next emits any
-//! event, so a verdict has that later time. Its evidence quotes the logged event, which the timeline lacks. Name servers and failure detectors have such logs.
-//! The deployment also emits an event when an answer or a suspicion changes, so its stories show it at its own time.
-//!
-//! # Settings and bugs
-//!
-//! `setup!` declares a system that holds checked settings and one planted bug, and `planted_bugs!()` in its `impl System` lets scenarios name the bug:
-//!
-//! ```text
-//! stormglass::kit::setup! {
-//!     pub struct Lock {
-//!         settings: Settings,
-//!         bug: LockBug,
-//!         raft_bug: RaftBug = "raft/",
-//!     }
-//! }
-//! ```
-//!
-//! A scenario now plants a bug of Raft with `bug = "raft/even-quorum"`, and the system passes `raft_bug` to the part in its `Setup`. A bug has no effect in a
-//! service that does not use the feature, such as learners.
-//!
-//! `lock`, `failover`, `dns` and `replicated-commit` take the settings of Raft in `[params.raft]`, and `cross-region` in `[params.store.raft]`.
-//! The deployment has no such table: it derives the settings of all its parts from its own.
-//!
-//! `drawn_settings` names a setting of a part by its path below `[params]`, such as `raft.max-entries-per-append` or `store.batch`. Declare only ranges within
-//! which the whole system keeps its promises.
-//!
-//! # Conditions and points
-//!
-//! The system adds those of its parts to its own conditions and `buggify` points: see `Protocol::conditions` and `Protocol::buggify_points`.
-//!
-//! # More
-//!
-//! - A handler that does not use the disk can take `&mut impl PartContext<MyPart>`, which wraps messages, timers and events. Multi-Paxos is written this way.
-//! - Parts of one node need folders of their own on its disk: `Embeds::FOLDER`. `Boot` holds the state of a part until it has read its folder.
-//! - Raft replaces its log by snapshots if `snapshot-after` is set. Nothing changes for the host.
-//! - Members can join, leave and hand over the lead if the state machine is wrapped: `Raft<Administered<MyMachine>>`. These actions are operations of the
-//!   workload, as in `scenarios/raft-admin/storm.toml`.
-//! - With `checksums`, the host returns `Protocol::checksum` from `System::checksum`. It then covers the messages of all parts.
+//! `docs/reference/parts.md` has the rules.
 
 pub(crate) mod context;
 pub(crate) mod setup;

@@ -1,16 +1,6 @@
 //! The memory that this process may still use. Input that cannot fit is rejected before an allocation aborts the process.
 //!
-//! # Limits
-//!
-//! On Linux, input is rejected if it cannot fit into the memory that `ulimit -v`, the container or the machine allows:
-//!
-//! | what | is rejected if this does not fit |
-//! |---|---|
-//! | a run | 80 bytes for each pair of nodes, and 350 for each operation |
-//! | a scenario file or a saved plan | the parsed text, which for a plan is about 80 times its size |
-//! | a history | three times the memory that reading it takes; under `ulimit -v`, five times and up to 64 MiB |
-//!
-//! These are estimates for one run. A system with a large state, or many `--jobs`, can still exhaust the memory.
+//! `docs/reference/files.md` has the rules.
 
 use std::fs::read_to_string;
 

@@ -4,36 +4,7 @@
 //!
 //! All turns of a change must begin by the end of the chaos phase. Nodes take their turns in the order of their numbers.
 //!
-//! # Changes in your own system
-//!
-//! Every system can restart with other settings. These methods add the rest:
-//!
-//! | method | purpose |
-//! |---|---|
-//! | `System::check_order`, `Node::on_order` | accept a command before the run, and execute it |
-//! | `System::defers_order` | let a node that is down execute a command when it starts, so that the operator need not wait |
-//! | `System::node_groups` | name groups for `on` |
-//! | `System::check_version` | refuse settings that cannot differ between nodes |
-//!
-//! If two versions share their types, let a setting choose between them in `System::node`. All monitors then run. If they have different types, as two
-//! releases of your crate do, register `linearizable_kv::<stormglass::Upgrade<Old, New>>()`, or the same type with your own judges:
-//!
-//! ```toml
-//! system = "upgrade"            # its settings are in [params.old] and [params.new]
-//!
-//! [versions.new.params]
-//! upgraded = true
-//!
-//! [[change]]
-//! at = "3s"
-//! on = "all"
-//! every = "2s"
-//! restart = "new"
-//! ```
-//!
-//! The new version finds the files of the old one. Messages travel as JSON, and the run fails if a receiver cannot decode one. If your real encoding
-//! has other rules, let your messages be its bytes. Clients run the old version, unless `upgraded-clients` is set. Both versions need the same
-//! operations. A monitor cannot read the nodes of the other version, so it judges only until it meets one, and counts the rest as excused.
+//! `docs/reference/changes.md` has the rules.
 
 mod check;
 mod stages;

@@ -2,21 +2,7 @@
 //!
 //! A scenario has groups of modes, and each seed draws one mode of each group. A plan has the resulting settings, and no modes.
 //!
-//! If `[params]` has a setting of some modes, seeds draw only among those that agree with it. So `--set params.lease-reads=true` turns a feature on for
-//! all seeds, with the rest of its mode. Groups are drawn in alphabetical order, and leave out the modes that contradict an earlier one. If no mode of a
-//! group is left, the seed has none. Every combination that can be drawn must be valid.
-//!
-//! `explain` shows the modes of a seed. A sweep counts the seeds of each mode, and names those that none drew. A saved plan contains only the
-//! resulting settings. In Rust, `Scenario::mode` adds a mode.
-//!
-//! Use modes for features and for settings that belong together. A single number or switch that may have any value in a range is simpler in
-//! `System::drawn_settings`, where the settings of an embedded part have a path: `raft.pre-vote`.
-//!
-//! A mode can also have steps of an operator in `change`, and faults at fixed times in `fault`. They follow those of the scenario, and the drawn faults
-//! surround them. If a command needs a setting, give the mode this setting too, and name its group so that it is drawn after the group that chooses the setting.
-//!
-//! A system that cannot survive a damaged disk may still promise to notice the damage and stop. Give it a mode in which `System::survives` allows
-//! the damage, and whose `except` lists what it cannot notice. `checkpoint/storm` does this for flipped bits.
+//! `docs/reference/storms.md` has the rules.
 
 use serde::{Deserialize, Serialize};
 use stormglass_core::facts::Facts;

@@ -2,48 +2,7 @@
 //!
 //! A seed first draws the [`Shape`] of its storm. Each shape has a module that draws its faults.
 //!
-//! # Shapes
-//!
-//! | shape | seeds | what happens |
-//! |---|---|---|
-//! | `spread` | 2 of 10 | Faults of up to a few seconds are spread over the phases of the scenario. They seldom coincide. |
-//! | `dense` | 6 of 10 | Faults of a few kinds follow each other closely, and last about as long as a timer of the system. Some come in pairs, and some restarts are faster than a message. Messages may be late or repeated all the time, and clocks may drift apart as far as the nemesis allows. The run is often shorter, with fewer nodes, and more of the settings are drawn. |
-//! | `long` | 1 of 10 | Up to four faults outlast a timer of the system several times. The chaos phase grows to eight times that timer, and the system gets three times the timer to settle. |
-//! | `lasting` | 1 of 10 | Some nodes stay away for twice the recovery time of the system, in half of these seeds after dense faults. No other fault begins then, so the system must serve without them. Without a promise, the recovery time is the settle phase. |
-//!
-//! One seed in six is `narrow` instead, and for real programs one in three. Such a run is short, and has few nodes, the most clients, and up to
-//! twice the rate of operations. One or two kinds of faults hit one role again and again, and some last until another node leads. Each drawn
-//! duration among the settings is at an end of its range, and answers may reach the clients later than their timeouts.
-//!
-//! `shapes = ["dense"]` in `[nemesis]` chooses among them. By default, a nemesis with `intensity = "light"` has no dense or narrow storms, and
-//! scenarios with `[availability]` or `[alerts]` have only spread seeds, because their bounds were written for their phases.
-//! A scenario with faults at fixed times is never shortened.
-//!
-//! A seed that is not spread may lower the rate of the workload during the chaos phase, which makes it cheaper. A quarter of the dense seeds give a key-value
-//! workload long spells in which it only reads, because a client that waits for a write cannot see a stale value. If the scenario has bounds, or the system has a recovery
-//! objective, seeds change neither the rate nor the mix, because clients notice the end of an outage only by their requests. If a check of your own depends on the rate or the mix, set
-//! `keep-rate = true` in `[nemesis]`.
-//!
-//! Some kinds of faults are never drawn where they cannot apply: a ring of fewer than four nodes, a cut between the nodes of a cluster of one, and
-//! crash points in programs. Only programs get `reject`, `short-io` and `preempt`. A profile that leaves out a kind also leaves out its variations with `reject`, `only` and `preempt`. If `faults` names no other kind, the report warns that they had no effect. Faults that the budget spares are only in spread seeds, so that the report can warn of them.
-//!
-//! # Nodes with different settings
-//!
-//! If a system names `mixed_settings`, and the nemesis has the fault `rolling-restart`, a quarter of the seeds draw these settings a second time, as the version `drawn`.
-//! Some nodes have it from the start, or an operator restarts some or all nodes in it, one after another. A quarter of these rollouts are taken back.
-//! Scenarios with `[availability]`, `[alerts]` or versions of their own get none, and neither do other engines than the kernel.
-//!
-//! # Timers
-//!
-//! The timers of a system are all durations among its settings, including their defaults. If your timeouts are constants in the code, name them in
-//! `[nemesis]`: `timers = ["200ms", "30s"]`. A service that probes every 30 s then meets outages of up to three minutes.
-//!
-//! Real programs also run once without faults, until two seconds after the warm-up. The round time limits of their waits become timers, up to half of the
-//! chaos phase. A quarter and a twelfth of that phase are timers too, because a program may count its timeouts in ticks.
-//!
-//! A dense seed follows the timers between a two-hundredth and a quarter of the chaos phase, or similar durations if there are none.
-//! A long seed stretches that phase at most thirty times, so it ignores timers
-//! that are more than 3.75 times as long as the phase. A timer that you name and that no shape follows causes a warning.
+//! `docs/reference/storms.md` describes them.
 //!
 //! # Faults that follow events
 //!

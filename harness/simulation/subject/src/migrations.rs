@@ -1,22 +1,7 @@
 //! The former names of a system's checks, bugs, settings and points, so that older scenarios and plans still open, and the names
 //! that it accepts although they have no effect.
 //!
-//! Declare them with `with_migrations` where you register the system:
-//!
-//! ```
-//! use stormglass_subject::{Migrations, NameKind};
-//!
-//! let migrations = Migrations::new()
-//!     .replaced(NameKind::Check, "one-boss", "one-leader")
-//!     .replaced(NameKind::Setting, "beat", "timers.heartbeat")
-//!     .removed(NameKind::Bug, "stale-cache", "the store has no cache");
-//! ```
-//!
-//! Commands and tests print a warning for each former name in a file that they run. A migration never relaxes what a file expects. A file that enables
-//! only removed checks gets all checks.
-//!
-//! `Migrations::without_effect` declares a name that your system accepts although it changes no run, and `Migrations::depends_on` declares a setting
-//! that needs another one. Files that use them run unchanged, with a warning.
+//! `docs/reference/settings.md` has the rules.
 
 mod no_effect;
 

@@ -1,32 +1,7 @@
 //! Checks whether the system recovered in time after all faults had ended. If not, shows what its nodes were waiting
 //! for.
 //!
-//! `recovers` judges the times without a fault. A request counts from when it was due, also if its client is blocked.
-//!
-//! | the system | `recovers` is violated if |
-//! |---|---|
-//! | every system | it fails all requests up to the end of the run, and the last of them was due after it had time to recover |
-//! | every system | the same holds for one client, or for one kind of operation |
-//! | without `recovers_within` | after the recovery, clients fail more often than once for each node, three more times in all, and still do in the second half of that time |
-//! | a test with `Hosts` | a round returns an error although a host has answered it, before the first fault or after the recovery; each further host excuses one such error after a fault |
-//! | with `recovers_within` | an operation fails although the promised time has passed since the faults ended, or a client is blocked from then to the end of the run |
-//! | with `recovers_within` | after the first success, no request succeeds for longer than that while no fault is active |
-//!
-//! A request that is still waiting counts as failed after a quarter of the promised time, so a system may exceed its promise by about that much.
-//! A network that a seed draws has a *quiet end*: it neither loses nor reorders messages after the faults. If the scenario's `[network]` states a loss, that continues, and as many
-//! requests may fail as it explains. Final reads begin in the third quarter of the finish phase. If that phase is shorter than the promised time, a final read that never returns may go unnoticed.
-//!
-//! The faults are followed by the settle phase, which has no requests. If it is longer than the promised time, it could hide a slow recovery. So a third of the
-//! seeds shorten it to the promised time, and the others test the promise only from its end. No seed shortens it if the scenario sets another `settle`, or has
-//! `[availability]` or `[alerts]`.
-//!
-//! Without a promise, the time to recover is the settle phase, and at most five seconds. A violation then needs at least three failures, and too many to be bad
-//! luck, given how often operations failed before. If the run ends before the promised time, the requests that had not succeeded by then are excused.
-//!
-//! A transaction, a lock or a compare-and-swap that is refused with the outcome `fail` counts as no error there, and neither does such an operation of your own workload.
-//!
-//! A run can end while a client holds a lock that it was never asked to release. Requests that wait for that lock are excused too, as are those that a
-//! client refuses by itself because of the lock that it holds or lacks.
+//! `docs/reference/checks.md` has the rules.
 
 use crate::judge::RECOVERS;
 use crate::{ClientHistory, ConfiguredSystem, FinishedRun, Judgement};

@@ -1,29 +1,6 @@
 //! The recovery time that a system promises while faults last.
 //!
-//! A client's clock starts with the fault that interrupts it, and runs while the run is within the fault model. It starts again only when a
-//! further region is lost, or when too few nodes have worked. Time in which a degradation is beyond the model is subtracted, because that can undo progress.
-//!
-//! A bound holds whatever the faults are. A system can also promise an RTO for the faults that it claims to survive, so that storms check it. It passes
-//! a `RecoveryObjective` to `SystemUnderTest::recovering_by`, with a `FaultModel` that says which nodes it needs, and how much loss and delay it
-//! tolerates.
-//!
-//! | fault | counts as |
-//! |---|---|
-//! | crashes and outages | its nodes do not work while they are down |
-//! | `pause`, `isolate`, `flap`, `wan-cut` | its nodes do not work |
-//! | stalled, failing and full disks | nodes that do not work if the model says so, and otherwise a harsh fault |
-//! | lost, held, corrupted and delayed messages; slow links, nodes and disks | tolerated while those of each sender together are within the model's loss and delay, and otherwise harsh; messages that are delayed by more count as lost |
-//! | wall clocks, drift, duplicates, resets, load | always tolerated |
-//! | a cut or a limit of the bandwidth that loses no message | nothing, or the delay that it has caused |
-//! | other uses of `partition`, `sever`, `ring` and `bandwidth`, a stopped monotonic clock, damaged data | harsh: tolerated if the system can do without their nodes, and loses no further region by that |
-//!
-//! A tolerated fault never changes the clock of a client. The time before
-//! a client sends its first request counts at most as long as it then waits, because one slow request does not show an outage before it. The figure `wait within the fault model` is the longest time on such a clock, and appears beside the promise wherever
-//! `RTO` includes excused time.
-//!
-//! The table of checks has two rows for this check. A region loss is judged if the clocks ran to a result, from its start
-//! or from the return into the model. The second row counts only those judged from their start, among the losses that the system claims to survive. Most losses
-//! of a dense storm are excused, because other faults are then beyond the model.
+//! `docs/reference/measures.md` has the rules.
 
 use std::ops::Range;
 

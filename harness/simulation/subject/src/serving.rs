@@ -1,15 +1,6 @@
 //! The check `serves`: while nodes are away that the system can do without, clients are served again within its recovery time.
 //!
-//! A system can pass `recovers` although it never fails over, because the lost node returns when the faults end. A system opts in to this check by saying which nodes it
-//! needs, with `SystemUnderTest::serving`.
-//!
-//! `serving_with_a_majority()` is the short form for consensus, and `serving_in_run` also sees the history.
-//! The system must also implement `System::recovers_within`, or the verdict is undecided.
-//!
-//! An *absence* is a time in which the same nodes are down, paused, or isolated in both directions. Any other fault ends it, except for jumps and offsets of
-//! wall clocks, duplicates and hot keys. The check judges absences that outlast the recovery time, which lasting storms provide.
-//! It is violated if a client, or a kind of operation, has no success from the promised time to the end of the absence. That takes three failures in a
-//! row, or one request without an answer for the whole recovery time. A service that only fails often needs a bound.
+//! `docs/reference/checks.md` has the rules.
 
 use std::ops::Range;
 

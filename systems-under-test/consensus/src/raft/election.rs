@@ -1,74 +1,7 @@
 //! Elections (§5.2) with the election restriction (§5.4.1), pre-vote (dissertation §9.6), check-quorum (dissertation §6.2) and
 //! leader stickiness (dissertation §4.2.3).
 //!
-//! # The experiment of the paper
-//!
-//! Figure 16 of the Raft paper (extended version, §9.3) shows how long a cluster has no leader after a crash. The scenario `raft/election` repeats that
-//! experiment. With the set-up as the authors state it, two of nine medians are within a factor of 1.5 of theirs, and the others are longer. The reason follows below.
-//!
-//! ```sh
-//! stormglass compare raft/election raft/election-slow-votes --vary params.election-timeout-max=155ms,175ms,200ms,300ms --seeds 5 --html elections.html
-//! ```
-//!
-//! With `--seeds 1000`, the chart "time without a leader: cumulative distribution" corresponds to the upper graph of the figure. A line of the lower graph
-//! needs three settings:
-//!
-//! ```sh
-//! stormglass run raft/election --availability --set params.election-timeout-min=50ms --set params.election-timeout-max=100ms --set params.heartbeat-interval=25ms
-//! ```
-//!
-//! # The set-up
-//!
-//! The details are from the chapter of Ongaro's dissertation that evaluates elections.
-//!
-//! | the authors | the scenario |
-//! |---|---|
-//! | Five servers run on gigabit Ethernet. | It has five nodes without pre-vote and check-quorum. We assume 50 to 150 µs for a message. |
-//! | The broadcast time, a round trip and a write to disk, is about 15 ms. | A sync takes the remaining 14.8 ms. |
-//! | Logs differ in length, so two of the four followers cannot win. | Three followers stop receiving entries, one after another. |
-//! | The last heartbeat goes to all followers at once. | No request is open, so only the leader's timer sends messages. |
-//! | The crash is uniform within the heartbeat interval, which is half the minimum timeout. | The crash has a fixed time, and the phase of the heartbeats is uniform. |
-//! | The time ends when the first heartbeat of the new leader arrives. | It ends one message earlier, with the election. |
-//!
-//! Our servers draw a new timeout when the previous one expires, and not at each heartbeat or vote. The preparation also interrupts clients, so only the
-//! time without a leader is of interest here.
-//!
-//! # Results
-//!
-//! The table has the median time without a leader in milliseconds, over 1000 seeds. Bold numbers are within a factor of 1.5 of the paper. Its medians are
-//! read from the vector graphics in the dissertation's source; at 150 to 155 ms this gives the 287 ms of the text. The columns of faster disks add
-//! `--set disk.sync.constant=5ms`, and so on.
-//!
-//! | timeouts in ms | paper | `raft/election` | sync of 5 ms | sync of 2 ms | sync of 1 ms | `raft/election-slow-votes` |
-//! |---|---|---|---|---|---|---|
-//! | 150 to 151 | 1,199 | over 59,000 | 20,729 | 4,002 | **1,290** | **1,785** |
-//! | 150 to 155 | 287 | 7,747 | 1,183 | **298** | 137 | 167 |
-//! | 150 to 175 | 141 | 604 | **151** | **130** | **126** | **151** |
-//! | 150 to 200 | 147 | 223 | **148** | **136** | **133** | **156** |
-//! | 150 to 300 | 171 | **209** | **174** | **166** | **162** | **182** |
-//! | 100 to 200 | 120 | **160** | **124** | **113** | **110** | **130** |
-//! | 50 to 100 | 67 | 124 | **69** | **59** | **56** | **76** |
-//! | 25 to 50 | 43 | 187 | **46** | **33** | **30** | **49** |
-//! | 12 to 24 | 30 | 400 | 50 | **21** | 16 | **44** |
-//!
-//! Without randomness, the paper's median is 41 s. In each of our columns, most of 100 runs then end after 62 s without a leader. Such runs violate the checks of progress.
-//!
-//! # Why the results differ
-//!
-//! A candidate syncs its term and its vote before it asks for votes. Any server whose timeout expires before the request arrives votes for itself. The
-//! length of this window, compared with the range of timeouts, decides how often votes are split. In `raft/election` it is 14.9 ms. With a range of 5 ms, all four
-//! servers become candidates, and rounds fail until their timers have drifted apart.
-//!
-//! Two experiments show this cause:
-//!
-//! - Shortening only the sync takes the median at 150 to 155 ms from 7.7 s to 137 ms.
-//! - `raft/election-slow-votes` keeps the broadcast time of 15 ms, but spends it on the way back, so the window is 1.1 ms. The median falls to 167 ms.
-//!
-//! The paper's own curves show that its window was far below 15 ms. At 150 to 155 ms, 29 % of its trials end in the first round, which needs a window below
-//! 5 ms. Its fastest trials end 9 ms after the earliest possible timeout, so a whole election took less than the stated broadcast time.
-//!
-//! The paper does not state the window, and its curves fit one of 1 to 2 ms. The faster disks were chosen to explain the difference, so their agreement is
-//! no independent reproduction. No column matches all nine medians.
+//! `docs/reference/systems/raft.md` repeats the experiment of the paper.
 
 use stormglass_core::context::Context;
 use stormglass_core::id::NodeId;

@@ -6,21 +6,7 @@
 //!
 //! A long run has no trace in this second pass, which finds its milestones. A third pass records excerpts around them.
 //!
-//! # Long runs
-//!
-//! If a run has more than 50,000 events, its page contains only excerpts of the messages: about 20,000 events around the violation and around up to 20
-//! faults and marks of the system. The incident always covers the whole run. Runs of programs are recorded whole.
-//!
-//! The view Messages lists the excerpts, covers the times between them in grey, and shows the command that records the visible time. A chain of causes
-//! ends where its excerpt begins.
-//!
-//! | option of `replay` | the page contains |
-//! |---|---|
-//! | none | Excerpts. A message of more than 2 kB, a step that emits more than 100 events, and a state of more than 16 kB lose their middle, and say so. `replay --at TIME --node n1` prints a whole state. |
-//! | `--messages 1h5min..1h6min` | All messages and events of this time. The recording ends early if they take more than 64 MB of memory. |
-//! | `--messages all` | Everything, without a limit. |
-//!
-//! The page of `replay deployment/burn-rate --seed 1 --format html`, a drill of three hours with two million messages, takes 1.4 MB.
+//! `docs/reference/pages.md` has the rules.
 
 mod excerpts;
 mod observers;

@@ -1,14 +1,7 @@
 //! Published latencies between regions of cloud providers.
 //!
-//! `preset` in `[topology]` supplies the latencies between regions with the provider's names, such as `us-east-1`. Each is half of a published round trip.
-//!
-//! | `preset` | measured in | source | terms |
-//! |---|---|---|---|
-//! | `"aws"` | 2016 | Zhiguang Wang, *Latency Between AWS Global Regions* | The article grants no licence. Only its measured values are used. |
-//! | `"azure"` | 2024 | Microsoft, *Azure network round-trip latency statistics* | [CC BY 4.0](https://creativecommons.org/licenses/by/4.0/) |
-//!
-//! **The AWS values are old**, and today's routes can be much faster: the preset has a round trip of 326 ms between Frankfurt and Singapore.
-//! To model a real deployment, measure its latencies and set them, as in `latency.us-east-1.us-west-2 = "35ms"`. Such a value overrides the preset.
+//! The values are from Zhiguang Wang, *Latency Between AWS Global Regions*, and from Microsoft, *Azure network round-trip latency statistics*
+//! ([CC BY 4.0](https://creativecommons.org/licenses/by/4.0/)). `docs/reference/systems/deployment.md` says how old they are, and how to replace them.
 
 use std::fmt;
 

@@ -1,12 +1,6 @@
 //! The values of one `--vary`: a list, whose items can be ranges such as `5s..5m` or `3..9:2`.
 //!
-//! A range of numbers, percentages or durations includes both ends, and has at most 100 values.
-//!
-//! | range | values |
-//! |---|---|
-//! | `3..9:2` | 3, 5, 7 and 9: the step follows the colon |
-//! | `155ms..300ms` | 155ms, 200ms, 250ms and 300ms: round values at equal distances |
-//! | `5s..5m` | 5s, 10s, 30s, 1min, 2min and 5min: the distances grow if the end is at least 20 times the beginning |
+//! `docs/reference/comparing.md` has the rules.
 
 use stormglass_core::figure::Unit;
 use stormglass_core::time::Duration;

@@ -1,14 +1,6 @@
 //! `model availability`: predictions for a system before it is built, compared with a simulation.
 //!
-//! | option | predicts | formula |
-//! |---|---|---|
-//! | `--structure` | the share of time in which k of n regions are up | Σ C(n, i) Aⁱ (1 − A)ⁿ⁻ⁱ over i ≥ k, with A = μ / (λ + μ) |
-//! | `--failover T` | the share of time in which another region is taking over from the primary | P(more than k are up) × (1 − e^(−λT)) |
-//! | `--spares s` | the availability of a region with s cold spares, which `--crews c` repair | 1 − πₛ₊₁, with πⱼ₊₁ = πⱼ λ / (μ min(j + 1, c)) and Σ πⱼ = 1 |
-//! | `--mission t` | the probability that this region survives the time t without any repair | Σ e^(−λt) (λt)ⁱ / i! over i ≤ s |
-//!
-//! The formula of failovers has no failback. It
-//! is exact if one region is enough, and otherwise slightly too high. Spares take over at once, whatever `--failover` says.
+//! `docs/reference/downtime.md` has the rules.
 
 use std::io::Write;
 

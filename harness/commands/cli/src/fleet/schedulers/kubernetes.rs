@@ -1,10 +1,6 @@
 //! Kubernetes: an Indexed Job, whose pods each run one worker on a node of their own.
 //!
-//! The Job is written for Kubernetes 1.33 or later, where `backoffLimitPerIndex` and `podFailurePolicy` are both stable. A pod that fails is started again
-//! up to six times, and evictions do not count. The tests of Stormglass check the printed Job, but do not run it on a cluster.
-//!
-//! A pod reserves one core and uses all that are idle. With `--cpus 16` it reserves 16 cores and uses no more. It requests 512 MiB of memory for each
-//! reserved core, and has no limit on memory.
+//! `docs/reference/fleet.md` has the rules.
 
 use std::num::NonZero;
 

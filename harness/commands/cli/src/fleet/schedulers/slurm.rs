@@ -1,15 +1,6 @@
 //! Slurm: workers are the elements of one array job, each with a whole node.
 //!
-//! If a node fails, Slurm starts its worker again on another one. A worker whose time ends returns to the queue.
-//!
-//! | limit | what happens |
-//! |---|---|
-//! | `MaxArraySize`, `MaxJobCount` | A sweep has no more workers than fit into one array and into half of the cluster's jobs. A larger `--workers` is refused. |
-//! | `MaxSubmitJobs` | If Slurm rejects the array, nothing is submitted. Type the command again with a smaller `--workers`. |
-//! | time | A worker asks for twelve hours and accepts as little as one. `SBATCH_TIMELIMIT` replaces both; set it if the partition allows less than an hour. |
-//!
-//! Shortly before its time ends, a worker returns to the queue. It loses only the task that it was running. If it has finished no task in its time, it
-//! fails instead, and its log says why. The number of workers cannot change while any of them is in the queue.
+//! `docs/reference/fleet.md` has the rules.
 
 pub(crate) mod commands;
 

@@ -1,15 +1,6 @@
 //! The user's own judge of a history: a program that runs in the simulation after each run.
 //!
-//! It reads a line of JSON for each invocation and each completion, in their order. A completion has the fields of its invocation, with its result in
-//! `value`, or its reason in `error`. `time` is in nanoseconds. After an unknown outcome, a client continues as another `process`.
-//!
-//! ```text
-//! {"f":"read","key":0,"process":1,"time":1200000,"type":"invoke","value":null}
-//! {"f":"read","key":0,"process":1,"time":3400000,"type":"ok","value":7}
-//! ```
-//!
-//! Status 0 means that the history is correct. With status 1, the first line of its output is the violation, and the rest is its evidence. Anything
-//! else, also status 1 without output, makes the run undecided.
+//! `docs/reference/checks.md` has the rules.
 
 use serde_json::{Value, json};
 use stormglass_core::history::Outcome;

@@ -1,24 +1,6 @@
 //! The checks of what programs do: exits, forbidden lines, unreadable answers, and limits.
 //!
-//! | check | what must hold |
-//! |---|---|
-//! | `linearizable`, `recovers` | The history is linearizable, and the service resumes after the faults. Other workloads have other checks in place of `linearizable`. |
-//! | `every-kind-recovers` | After the faults, operations of each kind succeed again, and are not only refused without a reason. If one kind never succeeds, the run is undecided, and the report shows its most frequent error. |
-//! | `final-reads` | A read succeeds in the last phase, and at most two fail after the last one that does. With a bound on losses, the last read of some client must succeed. Otherwise lost writes would go unnoticed, and the run is undecided. |
-//! | `keeps-running` | A program exits only in reaction to a disk error, on a disk that a fault has damaged, or as `may-exit` or `restart` allows. It is then started again. After three quick exits on a damaged disk, the node stays stopped. The check also covers a child process that aborts or crashes. No disk error explains a signal such as `SIGSEGV`, or an uncaught programming error, such as a null pointer or an index out of bounds. |
-//! | `keeps-working` | No uncaught error ends a thread that the program needs, and no program without a health check has closed all its ports at the end. |
-//! | `no-forbidden-lines` | No line matches `never`, except after such a fault of the disk. |
-//! | `becomes-ready` | The pattern `ready` matches, and a node that was ready becomes ready again after faults, exits and restarts. Otherwise the run is undecided, and the report shows the end of its log. Without a pattern, a node that never listens makes the sweep undecided, if clients wait for it or others of its group listen. |
-//! | `service-recovers` | A container, or a program with a health check or `restart`, works again after the faults, and does not keep exiting. |
-//! | `stops-gracefully` | After its stop signal, a container answers the HTTP requests that it has read. |
-//! | `faults-meet-clients` | Faults that begin while the clients still wait for the nodes are counted as excused. If all do, the sweep is undecided: lengthen `phases.warm-up`. |
-//! | `changes-happen` | Each change begins, and its command exits with status 0 or its program starts again. Otherwise the run is undecided. A change is counted as excused if a fault can have hindered it, or if it has not ended and was due in the last 3 seconds. |
-//! | `assertions`, `commands-succeed`, `commands-end` | The assertions of programs hold, and their test commands succeed and end. |
-//! | `works-without-faults`,  `stack-recovers`, `writes-kept`, `requests-end`, `executed-once`, `suite-results`, `suite-recovers`, `objectives` | The users and the tests of a stack judge it, as "The resilience report" describes. |
-//! | `roles` | The number of nodes with a role stays within `params.roles`. A run in which no node ever has the role is undecided. |
-//! | `faults-follow-set-up` | Containers have started when the first fault begins. If their set-up outlasts the chaos phase, the run is undecided. |
-//! | `readable-answers` | Answers follow their protocol, and reads return numbers. |
-//! | `limits` | Programs can start: a server that exits before it was ever ready ends the run at once. Also, clients follow their format, and all stay within their limits. Otherwise the run is undecided, and its report names the node, the time and the setting. |
+//! `docs/reference/checks.md` has the rules.
 
 use std::sync::Arc;
 

@@ -1,15 +1,6 @@
 //! The assertions of programs, in the protocol of Antithesis's SDKs.
 //!
-//! | a program | finds |
-//! |---|---|
-//! | with an SDK | `/usr/lib/libvoidstar.so`, whose random numbers follow the seed, or else the file in `$ANTITHESIS_SDK_LOCAL_OUTPUT` |
-//! | that writes JSON itself | `$ANTITHESIS_OUTPUT_DIR/sdk.jsonl`; any other file with that name counts too |
-//! | in a shell | `stormglass-assert always MESSAGE COMMAND…`, and the subcommands `sometimes`, `reachable`, `unreachable` and `set-up` |
-//! | that needs a time without faults | `$ANTITHESIS_STOP_FAULTS SECONDS` |
-//!
-//! An `always` that is false and an `unreachable` that is reached violate the check `assertions`. No fault excuses that. `sometimes` and `reachable` are
-//! conditions, and so is the evaluation of an `always` that must be reached. The message identifies an assertion. Other events become lines of the log, and guidance is not used.
-//! The library counts the edges of instrumented code.
+//! `docs/reference/assertions.md` has the rules.
 
 use std::collections::BTreeMap;
 

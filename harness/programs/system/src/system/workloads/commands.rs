@@ -1,21 +1,6 @@
 //! The test commands that nodes have in `/opt/antithesis/test/v1/TEMPLATE`, and the rules by which they run. Each start is an operation.
 //!
-//! | prefix | runs |
-//! |---|---|
-//! | `first_` | One of them runs when a program has said that the set-up is complete, alone and without faults. |
-//! | `parallel_driver_` | They run again and again, also beside each other. Half of the seeds use only some of them. |
-//! | `serial_driver_` | They run again and again, while no other driver does. |
-//! | `singleton_driver_` | It runs once, as the only driver of its run. |
-//! | `anytime_` | They run beside any driver. |
-//! | `eventually_` | After the settle phase, it kills all other commands, and runs without faults. |
-//! | `finally_` | It runs in place of `eventually_`, when all other commands have ended, unless a fault has killed one. |
-//! | `helper_` | They never run. |
-//!
-//! Each seed draws one template. Seeds share a boot only if they have the same command `first_`. Drivers start in the chaos phase. When the last command
-//! has ended, nothing more is simulated.
-//!
-//! A command that exits with another status than 0 violates `commands-succeed`, unless a fault of its disk explains that. `commands-end` makes a run undecided if no
-//! driver has started, if no command has run to its end, or if one still runs when the run ends.
+//! `docs/reference/assertions.md` has the rules.
 
 use stormglass_core::history::Outcome;
 use stormglass_linux::Exit;
