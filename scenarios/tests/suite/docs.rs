@@ -125,7 +125,8 @@ fn execute(line: &str, folder: &Path) -> String {
             output.concat()
         }
         ["just", recipe, ..] => {
-            let justfile = fs::read_to_string(project().join("justfile")).unwrap();
+            let files = ["justfile", ".ci/steps.just", "scenarios/benches/benchmarks.just"];
+            let justfile = files.map(crate::mentions::read).concat();
             let known = justfile.lines().any(|line| line.split([' ', ':']).next() == Some(recipe));
             assert!(known, "there is no recipe `{recipe}`");
             String::new()
