@@ -31,6 +31,21 @@ pub(crate) fn written(line: &str, scenario: &str, expected: ExitStatus) -> Strin
     output(&line.replace("FILE", file.to_str().unwrap()), expected)
 }
 
+/// The isolated leader of this seed answers a read with an old value. All three nodes get the newer one.
+#[test]
+fn the_stale_read_of_a_replaced_leader_is_no_lost_write() {
+    let page = output("replay raft/bug-read-local-leader --seed 135 --availability", Violated);
+    assert_has(&page, &["read 0 → 140, but 140 had been overwritten"]);
+    assert!(page.matches(", RPO 0\n").count() == 4 && !page.contains("write lost"), "{page}");
+}
+
+/// A controller fails this system over, and no node becomes a candidate.
+#[test]
+fn a_failover_without_a_candidate_is_not_called_undetected() {
+    let page = output("replay deployment/region-loss --seed 1 --availability", Ok);
+    assert_has(&page, &["from 5.000s; RTO "]);
+}
+
 /// Replication is broken for ten minutes before the region goes down.
 #[test]
 fn an_active_region_that_goes_down_loses_what_the_others_lack() {

@@ -71,7 +71,7 @@ function drawServices() {
   const lost = run.incident.marks.filter(({ kind }) => kind === "lost write").length;
   const count = lost === 1 ? "An acknowledged write is" : "Acknowledged writes are";
   if (lost) ids("services").append(element("p", { class: "evidence", id: "lost" }, `${count} lost. The figures and charts below count answers, and not whether they were right.`));
-  if (rows.length) ids("services").append(table(["whole run", "availability", "downtime", "longest outage", "success", "failed requests"], rows));
+  if (rows.length) ids("services").append(table(["whole run", "availability", "downtime", "longest gap", "success", "failed requests"], rows));
 }
 
 function drawStepTable() {

@@ -92,9 +92,12 @@ fn failovers(page: &mut String, measured: &Measured) {
         let to = failover.to.map_or("no node".to_owned(), |node| node.to_string());
         let cause =
             failover.cause.map_or("without a fault".to_owned(), |cause| measured.events.describe(cause));
-        let detected = failover
-            .detection
-            .map_or("not detected".to_owned(), |span| format!("detected after {}", time(span)));
+        // A successor shows that the loss was detected, also in a system without candidates.
+        let detected = match (failover.detection, failover.to) {
+            (Some(span), _) => format!("detected after {}, ", time(span)),
+            (None, Some(_)) => String::new(),
+            (None, None) => "no node became a candidate, ".to_owned(),
+        };
         let rto = match failover.rto.at_most {
             None => "no recovery".to_owned(),
             Some(_) if failover.rto.at_least.is_zero() => "no client waited".to_owned(),
@@ -105,11 +108,12 @@ fn failovers(page: &mut String, measured: &Measured) {
         };
         let rpo = match failover.lost_writes.len() {
             0 => "RPO 0".to_owned(),
+            1 => format!("RPO {}, 1 write lost", time(failover.rpo)),
             lost => format!("RPO {}, {lost} writes lost", time(failover.rpo)),
         };
         writeln!(
             page,
-            " {:>9}  failover {} → {to}: {cause}; {detected}, {rto}, {rpo}",
+            " {:>9}  failover {} → {to}: {cause}; {detected}{rto}, {rpo}",
             failover.lost.to_string(),
             failover.from,
         )

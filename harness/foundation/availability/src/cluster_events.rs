@@ -62,6 +62,8 @@ pub enum LeadershipChange {
     SuspectedLoss(NodeId),
     /// This node became leader, primary or lease holder.
     BecameLeader(NodeId),
+    /// This leader took another role.
+    SteppedDown(NodeId),
 }
 
 /// A possible cause of an outage or a failover.

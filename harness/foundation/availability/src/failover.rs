@@ -96,7 +96,7 @@ pub(super) fn failovers(
 
 /// The time from each loss of a leader to the next election, or to the `end` of the run, with its cause.
 ///
-/// Engines do not record when a leader steps down. If a write was sent and succeeded in that time, some node still led: the fault was
+/// A leader may lead on during a fault. If a write was sent and succeeded in that time, some node still led: the fault was
 /// harmless, or the system has several leaders.
 pub(super) fn times_without_leader(
     failovers: &[Failover],
@@ -125,7 +125,7 @@ struct LeaderChange {
 fn changes(events: &ClusterEvents) -> Vec<LeaderChange> {
     let begun = |lead: &super::cluster_events::Leadership| match lead.what {
         LeadershipChange::BecameLeader(node) => Some((lead.at, node)),
-        LeadershipChange::SuspectedLoss(_) => None,
+        LeadershipChange::SuspectedLoss(_) | LeadershipChange::SteppedDown(_) => None,
     };
     let mut terms: Vec<(Time, NodeId)> = events.leadership.iter().filter_map(begun).collect();
     sort_by_key(&mut terms, |&(at, _)| at);

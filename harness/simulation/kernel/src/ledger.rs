@@ -177,6 +177,9 @@ impl Books {
             return false;
         }
         self.role_changes.add(host, role, now);
+        if before == Role::LEADER {
+            self.leadership.push(Leadership { at: now, what: LeadershipChange::SteppedDown(node) });
+        }
         let what = match role {
             Role::LEADER => LeadershipChange::BecameLeader(node),
             Role::CANDIDATE => LeadershipChange::SuspectedLoss(node),
@@ -197,7 +200,7 @@ impl Books {
     pub(crate) fn last_leader(&self) -> Option<NodeId> {
         self.leadership.iter().rev().find_map(|leadership| match leadership.what {
             LeadershipChange::BecameLeader(node) => Some(node),
-            LeadershipChange::SuspectedLoss(_) => None,
+            LeadershipChange::SuspectedLoss(_) | LeadershipChange::SteppedDown(_) => None,
         })
     }
 }

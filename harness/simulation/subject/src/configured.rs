@@ -1,12 +1,12 @@
 //! A system with the settings of one scenario or plan.
 
 use std::collections::BTreeSet;
-use std::ops::Range;
 use std::rc::Rc;
 use std::sync::Arc;
 
 use stormglass_core::facts::Facts;
 use stormglass_core::history::{History, Operation, OperationId, Outcome};
+use stormglass_core::id::NodeId;
 use stormglass_core::operating_system::HasOperatingSystem;
 use stormglass_core::random::Seed;
 use stormglass_core::real::Real;
@@ -50,8 +50,13 @@ pub trait ConfiguredSystem: Send + Sync {
     /// The acknowledged writes that were lost, according to reads after `settled`.
     fn lost_writes(&self, history: &dyn ClientHistory, settled: Time) -> BTreeSet<OperationId>;
 
-    /// The acknowledged writes that reads during this time show to be missing, whatever later reads return.
-    fn writes_missing_in(&self, history: &dyn ClientHistory, span: Range<Time>) -> BTreeSet<OperationId>;
+    /// The same, if only those answers had arrived that `counts` accepts by their node and time.
+    fn lost_writes_by(
+        &self,
+        history: &dyn ClientHistory,
+        settled: Time,
+        counts: &dyn Fn(Option<NodeId>, Time) -> bool,
+    ) -> BTreeSet<OperationId>;
 
     /// Whether the system promises that a check holds after the loss of data in a run that has exceeded its budget.
     fn holds_after_loss(&self, plan: &Plan, run: &FinishedRun, check: &str) -> bool;
@@ -150,13 +155,18 @@ where
         losses.map(|losses| losses(typed::<S>(history), settled)).unwrap_or_default()
     }
 
-    fn writes_missing_in(&self, history: &dyn ClientHistory, span: Range<Time>) -> BTreeSet<OperationId> {
+    fn lost_writes_by(
+        &self,
+        history: &dyn ClientHistory,
+        settled: Time,
+        counts: &dyn Fn(Option<NodeId>, Time) -> bool,
+    ) -> BTreeSet<OperationId> {
         let Some(losses) = &self.tested.evaluation.losses else { return BTreeSet::new() };
         let outcome = |one: &Operation<S::Op, S::Ret>| match one.completed {
-            Some(completed) if completed.at < span.end => one.outcome.clone(),
-            _ => Outcome::Info("it had not completed yet".into()),
+            Some(completed) if counts(one.server, completed.at) => one.outcome.clone(),
+            _ => Outcome::Info("its answer does not count".into()),
         };
-        losses(&typed::<S>(history).map(|one| one.op.clone(), outcome), span.start)
+        losses(&typed::<S>(history).map(|one| one.op.clone(), outcome), settled)
     }
 
     fn holds_after_loss(&self, plan: &Plan, run: &FinishedRun, check: &str) -> bool {

@@ -28,6 +28,7 @@ mod configured;
 mod fault_model;
 mod judgement;
 mod lost_writes;
+mod replaced_leaders;
 mod measuring;
 mod migrations;
 mod recovery_objective;

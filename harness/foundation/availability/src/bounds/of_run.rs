@@ -165,11 +165,14 @@ fn unnoticed_loss(events: &ClusterEvents, bound: Duration) -> Option<String> {
         let earlier = events.leadership.iter().filter(|lead| lead.at <= fault.begin);
         let leader = earlier.rev().find_map(|lead| match lead.what {
             LeadershipChange::BecameLeader(node) => Some(node),
-            LeadershipChange::SuspectedLoss(_) => None,
+            LeadershipChange::SuspectedLoss(_) | LeadershipChange::SteppedDown(_) => None,
         })?;
         let is_lost = ["pause", "isolate"].contains(&fault.name.as_str()) && fault.nodes == [leader];
         let is_noticed = events.leadership.iter().any(|lead| {
-            let (LeadershipChange::BecameLeader(node) | LeadershipChange::SuspectedLoss(node)) = lead.what;
+            let (LeadershipChange::BecameLeader(node) | LeadershipChange::SuspectedLoss(node)) = lead.what
+            else {
+                return false;
+            };
             node != leader && (fault.begin..=fault.end).contains(&lead.at)
         });
         (is_lost && !is_noticed && fault.end.since(fault.begin) > bound).then(|| {

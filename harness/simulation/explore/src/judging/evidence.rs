@@ -124,7 +124,7 @@ fn meaning_of_unread_keys(trial: &Trial, judged: &JudgedRun) -> Option<Finding> 
 fn count_failovers(trial: &Trial, run: &FinishedRun, incidents: &[Incident], counts: &mut Counts) {
     let leaders = Vec::from_iter(run.leadership.iter().filter_map(|it| match it.what {
         LeadershipChange::BecameLeader(node) => Some((it.at, node)),
-        LeadershipChange::SuspectedLoss(_) => None,
+        LeadershipChange::SuspectedLoss(_) | LeadershipChange::SteppedDown(_) => None,
     }));
     if !leaders.is_empty() && trial.plan.cluster.nodes().len() > 1 {
         let is_disturbed = |at| incidents.first().is_some_and(|it| it.span.start <= at);

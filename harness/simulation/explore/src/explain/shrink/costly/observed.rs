@@ -86,7 +86,7 @@ impl ObservedFault {
         let mut earlier = run.leadership.iter().rev().filter(|change| change.at <= injected.at);
         let leader = earlier.find_map(|change| match change.what {
             LeadershipChange::BecameLeader(node) => Some(node),
-            LeadershipChange::SuspectedLoss(_) => None,
+            LeadershipChange::SuspectedLoss(_) | LeadershipChange::SteppedDown(_) => None,
         });
         let mut downs = run.downs.iter().filter(|_| injected.effect.downs > 0);
         let down = downs.find(|down| down.from >= injected.at && nodes.contains(&down.node));
