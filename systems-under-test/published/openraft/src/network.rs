@@ -40,6 +40,7 @@ pub(super) struct Peer {
 }
 
 impl Peer {
+    #[expect(clippy::result_large_err, reason = "openraft chooses the type of the error")]
     async fn send<T, E>(&mut self, path: &str, request: &impl Serialize) -> Result<T, NetworkError<E>>
     where
         T: DeserializeOwned,
