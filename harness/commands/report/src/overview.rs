@@ -111,7 +111,7 @@ impl Sweep {
             Table {
                 title: "Faults",
                 headings: &results::FAULT_HEADINGS,
-                rows: results::fault_rows(tally).map(Vec::from).collect(),
+                rows: results::fault_rows(scenario, tally).map(Vec::from).collect(),
                 is_folded: false,
             },
             Table { title: "Reach", headings: &reach::HEADINGS, rows: conditions, is_folded: is_drill },

@@ -103,15 +103,23 @@ fn found_by(tally: &Tally) -> String {
 
 /// The effects of all faults of a sweep, one row for each kind.
 #[must_use]
-pub fn fault_table(tally: &Tally) -> String {
-    columns(FAULT_HEADINGS, fault_rows(tally))
+pub fn fault_table(scenario: &Scenario, tally: &Tally) -> String {
+    columns(FAULT_HEADINGS, fault_rows(scenario, tally))
 }
 
 /// The cells of this table.
-pub(crate) fn fault_rows(tally: &Tally) -> impl Iterator<Item = [String; 4]> {
-    tally.effects.iter().map(|(kind, (faults, effect))| {
-        [kind.name().to_owned(), faults.to_string(), effect.overlapped.to_string(), effect.to_string()]
-    })
+pub(crate) fn fault_rows(scenario: &Scenario, tally: &Tally) -> impl Iterator<Item = [String; 4]> {
+    // The requests of a stack's users are no operations.
+    let has_users = scenario.params.contains_key("stack");
+    let kinds = tally.effects.iter().map(move |(kind, (faults, effect))| {
+        let during = if has_users { "not counted".to_owned() } else { effect.overlapped.to_string() };
+        [kind.name().to_owned(), faults.to_string(), during, effect.to_string()]
+    });
+    let missed = tally.effects.values().map(|&(faults, _)| faults).sum::<u64>().saturating_sub(tally.faults);
+    let why = "none, so the total of faults leaves them out";
+    let missed =
+        (missed > 0).then(|| ["of these, without a target", &missed.to_string(), "", why].map(String::from));
+    kinds.chain(missed)
 }
 
 /// A long duration in two units: `1 h 12 min`, `38 s`.

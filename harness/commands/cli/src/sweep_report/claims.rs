@@ -102,7 +102,7 @@ fn tables(result: &SweepResult, app: &App, Shown { faults, details }: Shown) -> 
     tables
         .extend(tally.searched().filter(|_| !tally.settled()).map(|counts| ("search", format!(" {counts}"))));
     if faults && !tally.effects.is_empty() {
-        tables.push(("faults", fault_table(tally)));
+        tables.push(("faults", fault_table(scenario, tally)));
     }
     tables.extend(tally.availability.as_ref().map(|availability| ("availability", availability.page())));
     if shows_figures && !figures.is_empty() && !scenario.must_find_bug() {
