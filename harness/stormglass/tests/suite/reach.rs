@@ -309,7 +309,7 @@ fn the_overview_has_reach_checks_faults_and_a_link_to_each_failure() {
             assert!(page.contains(expected), "{expected}");
         }
         assert!(!page.contains("<i>pigs") && !page.contains("<b>linear"), "text became markup");
-        let links: Vec<&str> =
+        let links: std::collections::BTreeSet<&str> =
             page.split("href=\"./").skip(1).map(|rest| rest.split('"').next().unwrap()).collect();
         assert_eq!(links.len() + 1, fs::read_dir(project.path("pages")).unwrap().count());
         assert!(links.iter().all(|link| fs::exists(project.path(&format!("pages/{link}"))).unwrap()));
