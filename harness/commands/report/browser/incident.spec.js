@@ -79,6 +79,8 @@ test("a minimized failure opens on all its messages", async ({ page }) => {
   expect(await pixels(page, "#diagram", "violation")).toBeGreaterThan(400);
   await page.locator("#to-incident").click();
   await expect(mark(page, "becomes leader")).toBeVisible();
+  // Its read is stale, and the write is not lost.
+  await expect(page.locator("#lost")).toHaveCount(0);
   expect(problems).toEqual([]);
 });
 

@@ -23,12 +23,12 @@ pub mod system_under_test;
 pub mod recovers;
 #[doc(hidden)]
 pub mod missing_writes;
+pub mod replaced_leaders;
 mod evaluation;
 mod configured;
 mod fault_model;
 mod judgement;
 mod lost_writes;
-mod replaced_leaders;
 mod measuring;
 mod migrations;
 mod recovery_objective;

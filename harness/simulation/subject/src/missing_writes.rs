@@ -9,7 +9,6 @@ use stormglass_core::counts::Counts;
 use stormglass_core::coverage::Coverage;
 use stormglass_core::evidence::{Finding, Topic};
 use stormglass_core::history::OperationId;
-use stormglass_core::id::NodeId;
 use stormglass_core::numbered::NumberMap;
 use stormglass_core::op::kv::{KvOp, KvRet};
 use stormglass_core::sorted::SortedMap;
@@ -20,7 +19,7 @@ use stormglass_plan::plan::Plan;
 
 use crate::history::Outline;
 use crate::incidents::{Incident, Origin, incidents};
-use crate::replaced_leaders::replaced_leaders;
+use crate::replaced_leaders::lost_to_service;
 
 /// Writes that were on their way have arrived after this time, or after half of a shorter absence.
 const ON_THEIR_WAY: Duration = Duration::from_secs(1);
@@ -55,10 +54,12 @@ impl MissingWrites<'_> {
     #[must_use]
     pub fn revealed(&self) -> BTreeSet<OperationId> {
         let MissingWrites { subject, system, plan, run, outline, .. } = *self;
-        let mut lost = system.lost_writes(&*run.history, plan.timeline.settle);
-        if !lost.is_empty() {
-            self.forget_stale_reads(&mut lost);
-        }
+        let mut lost = lost_to_service(
+            system,
+            (&*run.history, outline),
+            plan.timeline.settle,
+            (&run.leadership, &run.downs),
+        );
         for absence in self.absences().filter(|it| subject.finds_losses && !it.nodes.is_empty()) {
             let (from, until) = (absence.span.start, absence.span.end);
             let end = if self.is_destroyed(&absence) { Time::MAX } else { until };
@@ -72,23 +73,6 @@ impl MissingWrites<'_> {
             ));
         }
         lost
-    }
-
-    /// Removes the writes that only a replaced leader has lacked. Those that it has acknowledged itself remain.
-    fn forget_stale_reads(&self, lost: &mut BTreeSet<OperationId>) {
-        let replaced = replaced_leaders(&self.run.leadership, &self.run.downs);
-        if replaced.is_empty() {
-            return;
-        }
-        let counts = |server: Option<NodeId>, at: Time| {
-            !replaced.iter().any(|(node, span)| server == Some(*node) && span.contains(&at))
-        };
-        let shown = self.system.lost_writes_by(&*self.run.history, self.plan.timeline.settle, &counts);
-        let is_hidden = |id: OperationId| {
-            let write = self.outline.operation(id);
-            write.completed.is_some_and(|completed| !counts(write.server, completed.at))
-        };
-        lost.retain(|&id| shown.contains(&id) || is_hidden(id));
     }
 
     /// What a bound on losses cannot see, unless the system reports all: the keys that were written again after a fault, before anybody read

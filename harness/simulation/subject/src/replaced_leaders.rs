@@ -1,13 +1,43 @@
 //! Leaders that still answer after another node has replaced them. What they lack, the service has not lost.
 
+use std::collections::BTreeSet;
 use std::ops::Range;
 
 use stormglass_availability::{Down, Leadership, LeadershipChange};
+use stormglass_core::history::OperationId;
 use stormglass_core::id::NodeId;
 use stormglass_core::time::Time;
 
+use crate::ConfiguredSystem;
+use crate::history::{ClientHistory, Outline};
+
+/// The writes that reads after `from` show to be lost, except those that only a replaced leader has lacked.
+#[must_use]
+pub fn lost_to_service(
+    system: &dyn ConfiguredSystem,
+    (history, outline): (&dyn ClientHistory, &Outline),
+    from: Time,
+    (leadership, downs): (&[Leadership], &[Down]),
+) -> BTreeSet<OperationId> {
+    let mut lost = system.lost_writes(history, from);
+    let replaced = if lost.is_empty() { Vec::new() } else { replaced_leaders(leadership, downs) };
+    if !replaced.is_empty() {
+        let counts = |server: Option<NodeId>, at: Time| {
+            !replaced.iter().any(|(node, span)| server == Some(*node) && span.contains(&at))
+        };
+        let shown = system.lost_writes_by(history, from, &counts);
+        // What such a leader has acknowledged itself can still be lost.
+        let is_its_own = |id: OperationId| {
+            let write = outline.operation(id);
+            write.completed.is_some_and(|completed| !counts(write.server, completed.at))
+        };
+        lost.retain(|&id| shown.contains(&id) || is_its_own(id));
+    }
+    lost
+}
+
 /// Each time in which a node led beside a later leader that outlasted it.
-pub(crate) fn replaced_leaders(leadership: &[Leadership], downs: &[Down]) -> Vec<(NodeId, Range<Time>)> {
+fn replaced_leaders(leadership: &[Leadership], downs: &[Down]) -> Vec<(NodeId, Range<Time>)> {
     let terms = leadership.iter().enumerate().filter_map(|(index, change)| {
         let LeadershipChange::BecameLeader(node) = change.what else { return None };
         let steps_down = leadership[index..].iter().find(|it| it.what == LeadershipChange::SteppedDown(node));

@@ -155,7 +155,9 @@ fn with_revealing_read(trial: &Trial, violation: &Violation, run: &TracedRun<'_>
     let is_read = |id: &OperationId| all[id.0].op == "read" && all[id.0].outcome.ok().is_some();
     let reveals = |read: &OperationId| {
         let span = all[read.0].completed.map(|end| all[read.0].invoked.at..end.at + Duration::from_nanos(1));
-        let missing = span.map(|span| trial.system.writes_missing_in(run.history, span)).unwrap_or_default();
+        let missing = span
+            .map(|span| trial.system.lost_writes_by(run.history, span.start, &|_, at| at < span.end))
+            .unwrap_or_default();
         violation.operations.iter().any(|write| missing.contains(write))
     };
     if trial.setup.subject.finds_losses

@@ -4,6 +4,7 @@ use stormglass_core::milestone::{Milestone, MilestoneKind};
 use stormglass_core::time::Time;
 use stormglass_core::trace::Record;
 use stormglass_subject::Simulation;
+use stormglass_subject::replaced_leaders::lost_to_service;
 
 use super::Span;
 use crate::explain::incident::{Incident, Marks, Messages, Traffic};
@@ -77,10 +78,13 @@ impl Survey {
         let outline = history.outline();
         let conflicting = report.verdict.violation().map_or(&[][..], |violation| &violation.operations);
         let last = conflicting.iter().map(|&id| outline.operation(id).invoked.at).max();
+        let events =
+            report.availability.as_deref().and_then(|measured| Some(&measured.as_ref().ok()?.events));
+        let leaders = events.map(|it| (&it.leadership[..], &it.downs[..])).unwrap_or_default();
+        let lost_after = |from| lost_to_service(&**system, (history, &outline), from, leaders);
         let lost = catch_panic(|| {
-            let mut lost = system.lost_writes(history, trial.plan.timeline.settle);
-            let missing =
-                last.map(|last| system.writes_missing_in(history, last..Time::MAX)).unwrap_or_default();
+            let mut lost = lost_after(trial.plan.timeline.settle);
+            let missing = last.map(lost_after).unwrap_or_default();
             lost.extend(missing.into_iter().filter(|id| conflicting.contains(id)));
             lost
         });
