@@ -147,6 +147,10 @@ impl Files {
         [libc::O_RDONLY, libc::O_WRONLY].map(|access| self.open(Object::Pipe(pipe), access | flags, None))
     }
 
+    pub(crate) fn count(&self) -> usize {
+        self.open.len()
+    }
+
     pub(crate) fn iter(&self) -> impl Iterator<Item = (FileId, &OpenFile)> {
         self.open.iter().map(|(index, file)| (FileId(index), file))
     }

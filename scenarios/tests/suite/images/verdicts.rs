@@ -85,6 +85,13 @@ fn harm_that_outlasts_the_recovery_is_a_violation() {
         r#"$$skip ? "<testsuite/>" : q(<testsuite><testcase name="pays"/></testsuite>)"#,
     );
     shows(&folder, &format!("run edited.yaml {QUICK}"), 1, "it has 0 tests, and 1 without faults");
+    edit(
+        &folder,
+        "skipped-suite.yaml",
+        r#"open F, ">/tmp/junit.xml";"#,
+        r#"print $$skip ? "OK (skipped=1)\n" : "OK\n"; exit;"#,
+    );
+    shows(&folder, &format!("run edited.yaml {QUICK}"), 1, "it skips 1 of its tests, and 0 without faults");
 }
 
 #[test]
@@ -192,6 +199,10 @@ fn a_doubt_is_undecided_until_the_project_settles_it() {
     shows(&folder, &format!("run edited.yaml {QUICK}"), 3, "`total` has followed the writes");
     edit(&folder, "wears-out.yaml", "(500, ", "(429, ");
     shows(&folder, &format!("run edited.yaml {QUICK}"), 3, "rate limit");
+    edit(&folder, "wears-out.yaml", "++$$leaked > 100", r#"!open($$leaked[@leaked], "<", "/dev/null")"#);
+    let report = shows(&folder, &format!("run edited.yaml {QUICK}"), 3, "`web` keeps more and more files");
+    accept(&folder, "edited.yaml", &report);
+    run(&folder, &format!("run edited.yaml {QUICK}"), 0);
 }
 
 #[test]

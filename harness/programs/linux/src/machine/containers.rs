@@ -88,6 +88,12 @@ pub fn kill_largest(machine: &mut Machine, job: Job, host: &mut Host<'_>) -> Opt
     })
 }
 
+/// How many files, sockets and pipes its processes have open.
+#[must_use]
+pub fn open_files(machine: &Machine) -> usize {
+    machine.os.files.count()
+}
+
 /// From now on, the processes of this job that have sockets get no new descriptors, and all others do.
 pub fn exhaust_descriptors(machine: &mut Machine, job: Option<Job>) {
     machine.os.resources.exhausted =

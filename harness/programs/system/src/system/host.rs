@@ -15,6 +15,7 @@ pub(crate) mod files_read;
 pub(crate) mod journal;
 pub(crate) mod maelstrom;
 pub(crate) mod member;
+mod open_files;
 mod placeholders;
 mod prepared;
 pub(crate) mod shell;

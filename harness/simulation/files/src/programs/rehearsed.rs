@@ -92,6 +92,9 @@ pub struct Suite {
     /// The checksums of the tests that pass, and that also run a second time.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub passing: Vec<String>,
+    /// If it writes no JUnit file: how many tests it skips, by its summary.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub skips: Option<u32>,
 }
 
 impl Visit {

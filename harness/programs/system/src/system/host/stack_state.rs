@@ -3,10 +3,12 @@
 use stormglass_core::id::Address;
 use stormglass_core::sorted::{SortedMap, SortedSet};
 use stormglass_core::time::Time;
+use stormglass_files::programs::rehearsed;
 use stormglass_linux::Exit;
 use stormglass_plan::secrets::checksum;
 
 use super::event::Event;
+use super::open_files::OpenFiles;
 use super::wiretap::Wiretap;
 
 /// Later lines of logs are not kept for stories.
@@ -33,6 +35,7 @@ pub(crate) struct StackState {
     /// What services have lacked in the rehearsal, while users or tests waited for them.
     pub(crate) lacks: SortedSet<(Address, Lack)>,
     pub(crate) suite: Suite,
+    pub(crate) open_files: SortedMap<Address, OpenFiles>,
     /// When the health check of each ready node was last judged, and when each node has exited the last two times.
     pub(crate) probed: SortedMap<Address, Time>,
     exits: SortedMap<Address, [Time; 2]>,
@@ -155,9 +158,20 @@ impl Pass {
         self.output.extend(Some(line.to_owned()).filter(|it| !it.trim().is_empty()));
     }
 
-    /// A test that has passed in the rehearsal fails if it no longer runs. `passing` has the checksums of their names.
-    pub(crate) fn fail_missing_tests(&mut self, mut skipped: Vec<String>, passing: &[String]) {
+    /// A test that has passed in the rehearsal fails if it no longer runs.
+    pub(crate) fn fail_missing_tests(
+        &mut self,
+        mut skipped: Vec<String>,
+        rehearsed: Option<&rehearsed::Suite>,
+    ) {
         self.skipped.clone_from(&skipped);
+        let Some(rehearsed::Suite { passing, skips, .. }) = rehearsed else { return };
+        if let Some((now, usual)) = self.printed_skips().zip(*skips).filter(|(now, usual)| now > usual)
+            && self.has_passed()
+        {
+            let why = format!("it skips {now} of its tests, and {usual} without faults");
+            self.tests.push(("the summary".to_owned(), Some(why)));
+        }
         skipped.retain(|name| {
             passing.contains(&checksum(name)) && self.tests.iter().all(|(own, _)| own != name)
         });
@@ -196,6 +210,24 @@ impl Pass {
         self.tests.is_empty() && self.output.iter().rev().take(SUMMARY_LINES).any(is_failure)
     }
 
+    /// Without a JUnit file: how many tests it has skipped, by its last lines.
+    pub(crate) fn printed_skips(&self) -> Option<u32> {
+        let skips = |part: &str| {
+            let part = part.to_lowercase();
+            match Vec::from_iter(part.split(|it: char| !it.is_alphanumeric()).filter(|it| !it.is_empty()))[..]
+            {
+                [.., count, "skipped" | "skips" | "pending"]
+                | ["skipped" | "skip", count]
+                | ["ok", "skipped", count]
+                | [count, "skipped", "in", ..]
+                | [count, "skipped", _] => count.parse().ok(),
+                _ => None,
+            }
+        };
+        let parts = self.output.iter().rev().take(SUMMARY_LINES).flat_map(|line| line.split([',', '|', 'ℹ']));
+        (self.tests.is_empty() && self.skipped.is_empty()).then(|| parts.filter_map(skips).max().unwrap_or(0))
+    }
+
     pub(crate) fn failed_tests(&self) -> impl Iterator<Item = (&str, &str)> {
         self.tests.iter().filter_map(|(name, failure)| Some((&name[..], failure.as_deref()?)))
     }
@@ -216,5 +248,30 @@ impl Pass {
             .into_iter()
             .find(|lines| !lines.is_empty())
             .unwrap_or_default()
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn the_summaries_of_runners_say_how_many_tests_they_have_skipped() {
+        for (line, skips) in [
+            ("OK (skipped=2)", 2),
+            ("===== 3 passed, 2 skipped in 0.12s =====", 2),
+            ("3 passed, 2 skipped, 1 warning in 0.12s", 2),
+            ("Tests:       2 skipped, 3 passed, 5 total", 2),
+            ("      Tests  3 passed | 2 skipped (5)", 2),
+            ("ℹ skipped 2", 2),
+            ("  2 pending", 2),
+            ("5 runs, 7 assertions, 0 failures, 0 errors, 2 skips", 2),
+            ("[INFO] Tests run: 5, Failures: 0, Errors: 0, Skipped: 2", 2),
+            ("3 passed in 0.12s", 0),
+            ("the import has skipped 2 rows, and 2 pending orders remain", 0),
+        ] {
+            let pass = Pass { output: vec![line.to_owned()], ..Pass::default() };
+            assert_eq!(pass.printed_skips(), Some(skips), "{line}");
+        }
     }
 }

@@ -4,8 +4,8 @@ use std::net::IpAddr;
 
 use stormglass_core::id::Address;
 use stormglass_core::time::{Duration, Time};
-use stormglass_linux::dialled;
 use stormglass_linux::net::Packet;
+use stormglass_linux::{containers, dialled};
 
 use super::ProgramNode;
 use crate::system::host::calls::{Call, Ending};
@@ -83,6 +83,9 @@ impl ProgramNode {
         stack.old_address =
             left.and_then(|it| Some((now, host, self.member.layout.host_at(it)?))).or(stack.old_address);
         stack.current = None;
+        if let Some(machine) = self.host.machine().filter(|_| stack.wiretap.is_recording) {
+            stack.open_files.entry(host).or_default().note(now, containers::open_files(machine));
+        }
         stack.probed.remove(&host);
         stack
             .probed

@@ -7,6 +7,7 @@ use super::traffic::Traffic;
 use super::visits::short;
 use super::visits::{Step, Visit, Visits};
 use crate::system::host::calls::{Call, find};
+use crate::system::host::stack_state::StackState;
 
 /// Reports a request that has failed in a run without faults.
 pub(super) fn report(visit: &Visit, visits: &Visits, evidence: Vec<String>, findings: &mut Findings) {
@@ -54,6 +55,59 @@ pub(super) fn judge_jobs(traffic: &Traffic, calls: &[&Call], step: &Step<'_>, fi
     }
 }
 
+/// Doubts a stack that heads for harm which would come only after the end of the run.
+pub(super) fn judge_wear(
+    traffic: &Traffic,
+    calls: &[&Call],
+    state: &StackState,
+    step: &Step<'_>,
+    findings: &mut Findings,
+) {
+    let is_judged = |host| step.member.group_of(host).is_some_and(|group| !group.is_spared);
+    let leaks = state.open_files.iter().filter_map(|(&host, files)| Some((host, files.leak()?)));
+    let leaks = Vec::from_iter(leaks.filter(|&(host, _)| is_judged(host)));
+    // The other end of a leaked connection stays open too.
+    let calls_another =
+        |host| calls.iter().any(|call| call.caller == host && leaks.iter().any(|it| it.0 == call.callee));
+    if let Some(&(host, (first, last))) = leaks.iter().max_by_key(|it| calls_another(it.0)) {
+        let service = step.member.service_of(host);
+        let doubt = format!(
+            "`{service}` keeps more and more files or connections open without any fault, first {first} and then {last}, so it may run out of them"
+        );
+        findings.undecided(check::WORKS, doubt);
+    }
+    for (title, value) in traffic.first_values() {
+        let Some(store) = expiring_store(calls, value).map(|it| it.callee) else { continue };
+        if state.syncs.iter().all(|&(_, host)| host == store) {
+            let store = step.member.service_of(store);
+            let doubt = format!(
+                "what `{title}` creates is stored only in `{store}`, and with an expiry, so it will be lost later"
+            );
+            findings.undecided(check::WORKS, doubt);
+        }
+    }
+}
+
+/// A command that gives this value to Redis, if each call that stores it sets an expiry, and none removes an expiry.
+fn expiring_store<'c>(calls: &[&'c Call], value: &str) -> Option<&'c Call> {
+    let has = |call: &Call, text: &str| {
+        find(&call.request.to_ascii_uppercase(), text.to_ascii_uppercase().as_bytes()).is_some()
+    };
+    let key = |call: &Call| call.request.split(|&it| it == b'\n').nth(4).map(<[u8]>::to_vec);
+    let is_later_expired = |call: &Call| {
+        let expires = |it: &Call| ["EXPIRE", "PEXPIRE", "EXPIREAT"].contains(&&it.name[..]);
+        calls.iter().any(|it| expires(it) && key(it) == key(call))
+    };
+    let expires = |call: &Call| match &call.name[..] {
+        "SETEX" | "PSETEX" => true,
+        "SET" if ["EX", "PX", "EXAT", "PXAT"].iter().any(|it| has(call, &format!("\n{it}\r"))) => true,
+        _ => call.request.starts_with(b"*") && is_later_expired(call),
+    };
+    let stores = Vec::from_iter(calls.iter().filter(|it| it.is_write() && !it.is_http() && has(it, value)));
+    let lasts = !stores.iter().all(|it| expires(it)) || calls.iter().any(|it| it.name == "PERSIST");
+    stores.first().filter(|_| !lasts).map(|it| **it)
+}
+
 /// A call that adds to a queue in Redis, and one that waits for a job, if none of those has got any.
 fn unserved_queue<'c>(calls: &[&'c Call]) -> Option<[&'c Call; 2]> {
     const PUSHES: [&str; 3] = ["LPUSH", "RPUSH", "XADD"];
@@ -87,5 +141,24 @@ mod tests {
         let (push, idle, served) = (call(1, "LPUSH", ":1"), call(2, "BRPOP", "*-1"), call(2, "BRPOP", "*2"));
         let cases = [&[&push, &idle][..], &[&push, &idle, &served], &[&push], &[&idle]];
         assert_eq!(cases.map(|it| unserved_queue(it).is_some()), [true, false, false, false]);
+    }
+
+    #[test]
+    fn a_value_expires_unless_one_command_stores_it_for_good() {
+        let expires = |commands: &[&str]| {
+            let call = |line: &&str| {
+                let words = String::from_iter(line.split(' ').map(|it| format!("${}\r\n{it}\r\n", it.len())));
+                let name = line.split(' ').next().unwrap().to_owned();
+                Call {
+                    request: format!("*9\r\n{words}").into_bytes(),
+                    ..Call::new((NodeId(1).into(), NodeId(9).into()), 6379, name, Time::ZERO)
+                }
+            };
+            let calls = Vec::from_iter(commands.iter().map(call));
+            expiring_store(&Vec::from_iter(&calls), "t-1").is_some()
+        };
+        assert!(expires(&["SET a t-1 ex 300", "GET a"]) && expires(&["HSET a title t-1", "EXPIRE a 300"]));
+        assert!(!expires(&["SET a t-1", "EXPIRE b 300"]) && !expires(&["SETEX a 300 t-1", "SET b t-1"]));
+        assert!(!expires(&["SET a t-1 EX 300", "PERSIST a"]) && !expires(&["SET a t-2 EX 300"]));
     }
 }

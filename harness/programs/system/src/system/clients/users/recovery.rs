@@ -374,6 +374,7 @@ impl Recovery {
         let calls = state.wiretap.calls_since(Time::ZERO);
         if self.settings.is_calm {
             calm::judge_jobs(traffic, &calls, step, findings);
+            calm::judge_wear(traffic, &calls, state, step, findings);
         }
         let erring =
             calls.iter().filter(|call| call.status().is_some_and(|it| it >= 500)).map(|call| call.callee);

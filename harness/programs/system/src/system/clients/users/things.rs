@@ -137,6 +137,11 @@ impl Things {
         })
     }
 
+    /// A value that only the first of them has.
+    pub(super) fn first_value(&self) -> Option<&str> {
+        self.all.first()?.echo.as_deref()
+    }
+
     /// The name of a field by which all of them still wait.
     pub(super) fn waiting(&self) -> Option<String> {
         comparing::waiting_field(&self.versions()).map(|it| comparing::name(it))

@@ -235,6 +235,11 @@ impl Traffic {
         self.titled().find_map(|(title, it)| Some((title, it.things.waiting()?)))
     }
 
+    /// The title of each request that has created things, with a value that only its first one has.
+    pub(super) fn first_values(&self) -> impl Iterator<Item = (String, &str)> {
+        self.titled().filter_map(|(title, it)| Some((title, it.things.first_value()?)))
+    }
+
     /// Whether a number that seemed to count the writes has left them.
     pub(super) fn strays(&self) -> bool {
         self.seen.iter().any(|it| it.tallies.strays())

@@ -61,6 +61,12 @@ pub(super) fn rehearse(stage: &mut Stage<'_>, rehearsed: &mut Rehearsed) -> Resu
         );
         rehearsed.untested.push(Sign::SkippedTest.note(tests, text));
     }
+    if let Some(count @ 1..) = first.printed_skips() {
+        let text = format!(
+            "the suite skips {count} of its tests without any fault, so no run tests those; give them what they need"
+        );
+        rehearsed.untested.push(Sign::SkippedTest.note(&name, text));
+    }
     if first.tests.is_empty() {
         rehearsed.guesses.push(format!("the suite `{name}` writes no JUnit file, so it counts as one test"));
     }
@@ -75,6 +81,7 @@ pub(super) fn rehearse(stage: &mut Stage<'_>, rehearsed: &mut Rehearsed) -> Resu
         repeats,
         usual_errors,
         passing,
+        skips: [&first].into_iter().chain(&second).filter_map(Pass::printed_skips).max(),
         repeating: passed.map(|(name, _)| checksum(name)).collect(),
     }))
 }
