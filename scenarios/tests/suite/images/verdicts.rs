@@ -73,6 +73,7 @@ fn harm_that_outlasts_the_recovery_is_a_violation() {
     for (file, phrase) in [
         ("lost-writes", "writes-kept: acknowledged writes of `POST /items` are lost"),
         ("error-for-ever", "`GET /` still gets 200 with an error at the end"),
+        ("leaks-on-errors", "when `store` is killed while users send a request every 25ms"),
         ("old-address", "`web` keeps the old address of `store`"),
         ("skipped-suite", "it passes without faults, and is now skipped"),
     ] {
@@ -165,8 +166,8 @@ fn a_value_must_last_also_if_it_is_replaced_or_searched_for() {
 #[ignore = "runs many real processes: just servers-test"]
 fn a_try_meets_the_read_of_what_was_written() {
     let folder = stacks();
-    // The other three tries meet the write.
-    shows(&folder, "run misses.yaml --set seeds=1", 0, "Single faults at requests and tests: 4.");
+    // Three other tries meet the write, and one is a rush.
+    shows(&folder, "run misses.yaml --set seeds=1", 0, "Single faults at requests and tests: 5.");
     edit(&folder, "misses.yaml", r#""correct""#, r#""errors""#);
     shows(&folder, "run edited.yaml --set seeds=1 --no-shrink", 1, "writes of `PUT /a/{n}` are lost");
 }

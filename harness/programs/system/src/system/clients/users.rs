@@ -126,6 +126,10 @@ impl Users {
                 let probes = step.rehearsed.databases.iter().enumerate();
                 self.markers = probes.map(|(index, probe)| Markers::new(index, probe, step)).collect();
             }
+            StackStep::Pace { every } => {
+                self.traffic.pace =
+                    self.traffic.pace.map(|(_, due)| (every.max(Duration::from_millis(1)), due));
+            }
             StackStep::Suite { repeats } => {
                 self.repeats_suite = repeats;
                 command_suite(Wanted::Running, step.member, cx);

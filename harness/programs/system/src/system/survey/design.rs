@@ -51,9 +51,7 @@ impl Design {
             ..Resilience::default()
         };
         let mut design = Design { calm, overview, settings: Vec::new(), calm_runs: Vec::new() };
-        if rehearsed.has_users() {
-            design.add_users(stack, rehearsed, run);
-        }
+        let rushes = if rehearsed.has_users() { design.add_users(stack, rehearsed, run) } else { Vec::new() };
         if let Some(suite) = &rehearsed.suite {
             design.add_suite(stack, suite.repeats, run);
         }
@@ -65,6 +63,7 @@ impl Design {
                 design.add_tries(tries::all(&calm, Driver::Commands, &(warm_up..warm_up + COMMANDS)), stack);
             }
         }
+        design.add_tries(rushes, stack);
         let runs = Vec::from_iter(design.calm_runs.iter().filter_map(|(.., observed)| observed.as_ref()));
         let Observed { member, services, .. } = runs.first()?;
         let service = |&group: &usize| {
@@ -115,7 +114,8 @@ impl Design {
         passed
     }
 
-    fn add_users(&mut self, stack: &Stack, rehearsed: &Rehearsed, run: Run<'_>) {
+    /// Returns the rushes, which cost most and so come last.
+    fn add_users(&mut self, stack: &Stack, rehearsed: &Rehearsed, run: Run<'_>) -> Vec<Setting> {
         let (driver, round) = (
             Driver::Users(rehearsed.interval),
             (rehearsed.interval * rehearsed.requests.len() as u64).max(SECOND),
@@ -127,11 +127,12 @@ impl Design {
         let Some(calm) =
             self.add_calm(Setting::calm("users send requests without a fault", driver, until), run)
         else {
-            return;
+            return Vec::new();
         };
         self.settings.extend(cells::all(&calm, driver, &window, stack.outage));
         self.overview.until_last_cell = self.settings.len();
         self.add_tries(tries::all(&calm, driver, &window), stack);
+        tries::rushes(&calm, rehearsed.interval, &window)
     }
 
     fn add_suite(&mut self, stack: &Stack, repeats: bool, run: Run<'_>) {

@@ -26,8 +26,8 @@ pub(super) struct Setting {
     /// When the check of the recovery begins.
     pub(super) calm: Time,
     pub(super) recover: Recover,
-    /// What happens to the suite on its way, and when.
-    interruption: Option<(Time, StackStep)>,
+    /// What happens to the suite or the users on their way, and when.
+    pub(super) interruptions: Vec<(Time, StackStep)>,
 }
 
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -44,7 +44,7 @@ impl Setting {
     pub(super) fn calm(title: &str, driver: Driver, until: Time) -> Setting {
         let (kind, title, recover) =
             (ExperimentKind::Calm, title.to_owned(), Recover { is_calm: true, ..Recover::default() });
-        Setting { kind, title, driver, fault: None, calm: until, recover, interruption: None }
+        Setting { kind, title, driver, fault: None, calm: until, recover, interruptions: Vec::new() }
     }
 
     pub(super) fn new(title: String, driver: Driver, at: Time, lasts: Duration, inject: Fault) -> Setting {
@@ -52,11 +52,14 @@ impl Setting {
         let (fault, recover) =
             (Some(PlannedFault::new(SEARCHED, at, at + lasts, inject)), Recover::default());
         let calm = at + lasts + Duration::from_millis(1);
-        Setting { kind: ExperimentKind::Try, title, driver, fault, calm, recover, interruption: None }
+        Setting { kind: ExperimentKind::Try, title, driver, fault, calm, recover, interruptions: Vec::new() }
     }
 
     pub(super) fn held(&self) -> Setting {
-        Setting { interruption: self.fault.as_ref().map(|it| (it.at, StackStep::HoldSuite)), ..self.clone() }
+        Setting {
+            interruptions: self.fault.iter().map(|it| (it.at, StackStep::HoldSuite)).collect(),
+            ..self.clone()
+        }
     }
 
     pub(super) fn without_fault(&self) -> Setting {
@@ -66,7 +69,7 @@ impl Setting {
     /// Without the fault, but the suite ends as abruptly as it may have done with it.
     pub(super) fn aborted_at(&self, at: Time) -> Setting {
         Setting {
-            interruption: Some((at, StackStep::KillSuite)),
+            interruptions: vec![(at, StackStep::KillSuite)],
             calm: self.calm.max(at),
             ..self.without_fault()
         }
@@ -78,7 +81,7 @@ impl Setting {
 
     /// Until this time, its run is that of other experiments.
     pub(super) fn shared(&self, calm: &Plan) -> Time {
-        let own = self.fault.as_ref().map(|it| it.at).or(self.interruption.as_ref().map(|it| it.0));
+        let own = self.fault.as_ref().map(|it| it.at).or(self.interruptions.first().map(|it| it.0));
         let warm_up = calm.timeline.warm_up;
         warm_up + SHARED * own.map_or(0, |at| at.since(warm_up).as_nanos() / SHARED.as_nanos())
     }
@@ -105,7 +108,7 @@ impl Setting {
         };
         let steps = first
             .into_iter()
-            .chain(self.interruption.clone())
+            .chain(self.interruptions.clone())
             .chain([(self.calm, StackStep::Recover(self.recover.clone()))]);
         let client = plan.cluster.clients().last().unwrap_or(ClientId(0));
         for (id, (at, step)) in (FIRST_ID..).zip(steps) {

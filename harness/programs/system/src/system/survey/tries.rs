@@ -3,6 +3,7 @@
 use std::collections::BTreeMap;
 use std::ops::Range;
 
+use stormglass_core::id::Address;
 use stormglass_core::time::{Duration, Time};
 use stormglass_explore::resilience::ServiceFault;
 use stormglass_plan::fault::{Exchange, ExchangeAction, GracefulRestart, Reject, Target};
@@ -11,6 +12,7 @@ use super::cells::{before_answer, inject};
 use super::observed::Observed;
 use super::plans::{Driver, Setting};
 use crate::system::host::calls::Call;
+use crate::system::workloads::stack::StackStep;
 
 /// A test judges only its own requests, so the suite has tries at several requests of each kind: first at a few, and then at more.
 const POINTS_OF_SUITE: [usize; 2] = [4, 16];
@@ -19,6 +21,8 @@ const LONG: Duration = Duration::from_millis(50);
 const BRIEF: Duration = Duration::from_secs(1);
 /// A refusal outlasts the retries of a call that serves another request.
 const RETRIES: Duration = Duration::from_secs(10);
+/// At this pace, a rush has 320 requests, which is more than usual pools have slots.
+const RUSH: Duration = Duration::from_millis(25);
 /// A lost answer outlasts the usual timeout of 30 seconds.
 const SILENCE: Duration = Duration::from_secs(35);
 
@@ -74,6 +78,35 @@ pub(super) fn all(calm: &Observed, driver: Driver, window: &Range<Time>) -> Vec<
     tries.into_iter().map(|(_, setting)| setting).collect()
 }
 
+/// Each service that others call for the users is killed during a rush. Code that leaks one slot of a pool for each error then runs out of them.
+pub(super) fn rushes(calm: &Observed, interval: Duration, window: &Range<Time>) -> Vec<Setting> {
+    let (every, calls) = ((interval / 10).max(RUSH), calm.state.wiretap.calls_since(window.start));
+    let is_needed = |&host: &Address| {
+        let is_for_a_request = |call: &Call| {
+            calls.iter().any(|it| it.callee == call.caller && it.is_http() && it.is_open_at(call.began))
+        };
+        calls.iter().any(|it| it.callee == host && window.contains(&it.began) && is_for_a_request(it))
+    };
+    let hosts = calm.services.iter().map(|&group| Address::from(calm.member.layout.nodes_of(group)[0]));
+    let rush = |host: Address| {
+        let title =
+            format!("`{}` is killed while users send a request every {every}", calm.member.name_of(host));
+        let mut setting = Setting::new(
+            title,
+            Driver::Users(interval),
+            window.start,
+            RETRIES,
+            inject(ServiceFault::Killed, &[host]),
+        );
+        setting.interruptions = vec![
+            (window.start, StackStep::Pace { every }),
+            (window.start + RETRIES / 5 * 4, StackStep::Pace { every: interval }),
+        ];
+        setting
+    };
+    hosts.filter(|host| every < interval && is_needed(host)).map(rush).collect()
+}
+
 /// The calls of one kind that get tries, by their indexes, in the order of their rank.
 fn points(calls: usize, driver: Driver) -> Vec<usize> {
     let spread = |most: usize| (0..calls.min(most)).map(move |point| point * calls / calls.min(most));
@@ -88,7 +121,7 @@ fn points(calls: usize, driver: Driver) -> Vec<usize> {
     }
 }
 
-fn is_driver(calm: &Observed, host: stormglass_core::id::Address) -> bool {
+fn is_driver(calm: &Observed, host: Address) -> bool {
     calm.member.group_of(host).is_none_or(|group| group.is_spared)
 }
 

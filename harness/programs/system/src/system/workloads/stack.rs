@@ -16,6 +16,8 @@ pub(crate) const LONGEST_JUDGING: Duration = Duration::from_secs(3_600);
 pub(crate) enum StackStep {
     /// The users begin to send requests.
     Users { every: Duration },
+    /// They go on at another pace.
+    Pace { every: Duration },
     /// The suite starts. With `repeats`, it starts again whenever it has ended, until the recovery begins.
     Suite { repeats: bool },
     /// Its processes and clocks stand still until the stack has had its time to recover. A failure is then no matter of timing.
@@ -56,7 +58,9 @@ pub(crate) fn of_storms(rehearsed: &Rehearsed) -> Vec<StackStep> {
 impl fmt::Display for StackStep {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
-            StackStep::Users { every } => write!(f, "send a request every {every}"),
+            StackStep::Users { every } | StackStep::Pace { every } => {
+                write!(f, "send a request every {every}")
+            }
             StackStep::Suite { .. } => f.write_str("start the tests"),
             StackStep::HoldSuite => f.write_str("hold the tests until the stack has had time to recover"),
             StackStep::KillSuite => f.write_str("kill the tests"),
