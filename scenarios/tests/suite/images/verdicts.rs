@@ -73,7 +73,7 @@ fn harm_that_outlasts_the_recovery_is_a_violation() {
     for (file, phrase) in [
         ("lost-writes", "writes-kept: acknowledged writes of `POST /items` are lost"),
         ("error-for-ever", "`GET /` still gets 200 with an error at the end"),
-        ("leaks-on-errors", "when `store` is killed while users send a request every 25ms"),
+        ("leaks-on-errors", "`web` does not work again: `GET /` still fails"),
         ("old-address", "`web` keeps the old address of `store`"),
         ("skipped-suite", "it passes without faults, and is now skipped"),
     ] {

@@ -162,7 +162,7 @@ impl Pass {
     pub(crate) fn fail_missing_tests(
         &mut self,
         mut skipped: Vec<String>,
-        rehearsed: Option<&rehearsed::Suite>,
+        (suite, rehearsed): (&str, Option<&rehearsed::Suite>),
     ) {
         self.skipped.clone_from(&skipped);
         let Some(rehearsed::Suite { passing, skips, .. }) = rehearsed else { return };
@@ -170,7 +170,7 @@ impl Pass {
             && self.has_passed()
         {
             let why = format!("it skips {now} of its tests, and {usual} without faults");
-            self.tests.push(("the summary".to_owned(), Some(why)));
+            self.tests.push((suite.to_owned(), Some(why)));
         }
         skipped.retain(|name| {
             passing.contains(&checksum(name)) && self.tests.iter().all(|(own, _)| own != name)
