@@ -26,7 +26,7 @@ pub(super) async fn run(host: ClientHost<TonicKv>) -> Result<(), BoxError> {
     let mut servers: Vec<KeyValueClient<Channel>> = host.servers().into_iter().map(connect).collect();
     // A new id after every restart, because the numbers start again.
     let client = host.draws().next();
-    for number in 1.. {
+    for number in 1..u64::MAX {
         let op = host.next().await;
         let owner = owner_of(op.key(), servers.len());
         let mut outcome = Outcome::Fail("not sent".into());
