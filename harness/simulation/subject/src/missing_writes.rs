@@ -19,7 +19,7 @@ use stormglass_plan::plan::Plan;
 
 use crate::history::Outline;
 use crate::incidents::{Incident, Origin, incidents};
-use crate::replaced_leaders::lost_to_service;
+use crate::replaced_leaders::{is_replaced, lost_to_service, replaced_leaders};
 
 /// Writes that were on their way have arrived after this time, or after half of a shorter absence.
 const ON_THEIR_WAY: Duration = Duration::from_secs(1);
@@ -60,17 +60,17 @@ impl MissingWrites<'_> {
             plan.timeline.settle,
             (&run.leadership, &run.downs),
         );
+        let replaced = replaced_leaders(&run.leadership, &run.downs);
         for absence in self.absences().filter(|it| subject.finds_losses && !it.nodes.is_empty()) {
             let (from, until) = (absence.span.start, absence.span.end);
             let end = if self.is_destroyed(&absence) { Time::MAX } else { until };
+            let counts = |server, at| at < end && !is_replaced(&replaced, server, at);
             let settled = from + ON_THEIR_WAY.min(until.since(from) / 2);
-            lost.extend(system.lost_writes_by(&*run.history, settled, &|_, at| at < end).into_iter().filter(
-                |&id| {
-                    let write = outline.operation(id);
-                    write.completed.is_some_and(|completed| completed.at <= from)
-                        && write.server.is_none_or(|server| absence.nodes.contains(&server))
-                },
-            ));
+            lost.extend(system.lost_writes_by(&*run.history, settled, &counts).into_iter().filter(|&id| {
+                let write = outline.operation(id);
+                write.completed.is_some_and(|completed| completed.at <= from)
+                    && write.server.is_none_or(|server| absence.nodes.contains(&server))
+            }));
         }
         lost
     }

@@ -22,9 +22,7 @@ pub fn lost_to_service(
     let mut lost = system.lost_writes(history, from);
     let replaced = if lost.is_empty() { Vec::new() } else { replaced_leaders(leadership, downs) };
     if !replaced.is_empty() {
-        let counts = |server: Option<NodeId>, at: Time| {
-            !replaced.iter().any(|(node, span)| server == Some(*node) && span.contains(&at))
-        };
+        let counts = |server, at| !is_replaced(&replaced, server, at);
         let shown = system.lost_writes_by(history, from, &counts);
         // What such a leader has acknowledged itself can still be lost.
         let is_its_own = |id: OperationId| {
@@ -36,8 +34,12 @@ pub fn lost_to_service(
     lost
 }
 
+pub(crate) fn is_replaced(replaced: &[(NodeId, Range<Time>)], server: Option<NodeId>, at: Time) -> bool {
+    replaced.iter().any(|(node, span)| server == Some(*node) && span.contains(&at))
+}
+
 /// Each time in which a node led beside a later leader that outlasted it.
-fn replaced_leaders(leadership: &[Leadership], downs: &[Down]) -> Vec<(NodeId, Range<Time>)> {
+pub(crate) fn replaced_leaders(leadership: &[Leadership], downs: &[Down]) -> Vec<(NodeId, Range<Time>)> {
     let terms = leadership.iter().enumerate().filter_map(|(index, change)| {
         let LeadershipChange::BecameLeader(node) = change.what else { return None };
         let steps_down = leadership[index..].iter().find(|it| it.what == LeadershipChange::SteppedDown(node));
