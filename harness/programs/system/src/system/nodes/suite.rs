@@ -66,7 +66,7 @@ impl ProgramNode {
             (pass.ended, pass.exit, pass.tests) = (Some(now), exit, tests);
             let rehearsed =
                 self.member.settings.stack.as_ref().and_then(|it| it.rehearsed.as_ref()?.suite.as_ref());
-            pass.fail_missing_tests(skipped, (&self.member.service_of(self.member.address), rehearsed));
+            pass.fail_missing_tests(skipped, (self.member.service_of(self.member.address), rehearsed));
         }
         cx.emit(Event::Finished);
         cx.set_timer(Timer::Clean, Duration::ZERO);
