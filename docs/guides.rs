@@ -26,7 +26,7 @@ mod guides {
     struct Checks;
     #[doc = include_str!("concepts/storms.md")]
     struct Storms;
-    #[doc = include_str!("reference/injection.md")]
+    #[doc = include_str!("reference/faults.md")]
     struct Faults;
     #[doc = include_str!("reference/settings.md")]
     struct Settings;

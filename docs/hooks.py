@@ -13,7 +13,7 @@ ROOT = Path(__file__).resolve().parent.parent
 COMMAND = os.environ.get("STORMGLASS", ROOT / "target/debug/stormglass")
 ENVIRONMENT = os.environ | {"STORMGLASS_COMMAND": "stormglass"}
 LINK = re.compile(r"\]\((?![a-z]+://|#)([^)#]+)")
-# A command in reference/pages.md that writes a page, at the end of its block.
+# A command in reference/reports.md that writes a page, at the end of its block.
 PAGE = re.compile(r"^stormglass (.*) --output (\S+\.html).*\n```$", re.M)
 
 
@@ -61,7 +61,7 @@ def on_files(files, config):
             added[place(file)] = relinked(file.read_text("utf-8"), file)
         else:
             added[place(file)] = documentation(file) if file.suffix == ".rs" else file.read_bytes()
-    for arguments, name in PAGE.findall((ROOT / "docs/reference/pages.md").read_text("utf-8")):
+    for arguments, name in PAGE.findall((ROOT / "docs/reference/reports.md").read_text("utf-8")):
         run = subprocess.run([COMMAND, *arguments.split()], cwd=ROOT, env=ENVIRONMENT, capture_output=True)
         if not run.stdout.startswith(b"<!doctype"):
             raise PluginError(f"`{arguments}` wrote no page: {run.stderr.decode()}")
@@ -73,7 +73,7 @@ def on_files(files, config):
 def on_page_markdown(text, page, **_):
     if not page.file.src_uri.startswith("repository/"):
         text = relinked(text, ROOT / "docs" / page.file.src_uri)
-    if page.file.src_uri == "reference/pages.md":
+    if page.file.src_uri == "reference/reports.md":
         page.meta["hide"] = ["toc"]
         frame = r'<iframe src="pages/\2" title="\2" style="width: 100%; height: 85vh; border: 1px solid gray"></iframe>'
         text = PAGE.sub(rf"\g<0>\n\n{frame}\n\n[Open this page alone](pages/\2)", text)

@@ -223,7 +223,7 @@ fn the_guide_to_installation_works() {
 #[test]
 fn the_guides_to_failures_and_pages_work() {
     follow("guides/debugging.md");
-    follow("reference/pages.md");
+    follow("reference/reports.md");
 }
 
 #[test]
@@ -258,7 +258,6 @@ fn the_guide_to_sweeps_on_many_machines_works() {
 #[test]
 fn the_guides_to_faults_checks_and_histories_work() {
     follow("reference/faults.md");
-    follow("reference/injection.md");
     follow("reference/checks.md");
     follow("reference/histories.md");
 }

@@ -242,7 +242,7 @@ fn long_a_higher_threshold_fails_or_is_stale() {
 #[test]
 fn a_written_fault_names_the_node_of_its_point() {
     let folder = tempdir().unwrap();
-    let page = read(concat!(env!("CARGO_MANIFEST_DIR"), "/../docs"), "reference/points.md");
+    let page = read(concat!(env!("CARGO_MANIFEST_DIR"), "/../docs"), "reference/search.md");
     let faults = page.split("```").nth(1).unwrap().trim_start_matches("toml");
     write(&folder, SCENARIO, &(RAFT.replace(BUG, "").replace("nemesis", "# nemesis") + faults));
     let trace = run(&folder, "replay mine/early --seed 0 --trace", 0);

@@ -18,7 +18,7 @@
 //!
 //! The engine decides how long a sync takes. A disk is a plain value that can be cloned.
 //!
-//! `docs/reference/injection.md` has the rules.
+//! `docs/reference/faults.md` has the rules.
 //!
 //! # Design
 //!

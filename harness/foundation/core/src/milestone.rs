@@ -1,6 +1,6 @@
 //! Milestones: the few events of a system that show the course of an incident. The page of a run marks them in its charts.
 //!
-//! `docs/reference/pages.md` has the rules.
+//! `docs/reference/reports.md` has the rules.
 
 /// A step of an incident, such as the detection of an outage or the promotion of a standby.
 #[must_use]

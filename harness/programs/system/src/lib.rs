@@ -10,7 +10,7 @@
 //!
 //! Programs run only on Linux for x86-64. On other platforms the system exists, and its scenarios are rejected with an error.
 //!
-//! `docs/reference/changes.md`, `docs/reference/injection.md` and `docs/reference/programs.md` have the rules.
+//! `docs/reference/changes.md`, `docs/reference/faults.md` and `docs/reference/programs.md` have the rules.
 
 // The build with all features finds what nothing uses.
 #![cfg_attr(not(all(feature = "images", feature = "inspection")), allow(dead_code, unreachable_pub))]

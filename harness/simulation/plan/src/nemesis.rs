@@ -6,7 +6,7 @@
 //!
 //! # Faults that follow events
 //!
-//! Many faults of a dense seed wait for an event, and then hit the node that caused it. `docs/reference/points.md` lists the events, and
+//! Many faults of a dense seed wait for an event, and then hit the node that caused it. `docs/reference/search.md` lists the events, and
 //! `docs/reference/storms.md` describes the chains of such faults.
 
 use std::sync::Arc;

@@ -1,6 +1,6 @@
 //! Triggers: a fault or an operation can wait for a point of the run, instead of happening at a fixed time.
 //!
-//! A point is something that the system does, described so that it can be found again in a slightly different run. `docs/reference/points.md`
+//! A point is something that the system does, described so that it can be found again in a slightly different run. `docs/reference/search.md`
 //! lists them. A step waits from its time `at` on. Once a fault has begun, it lasts for `until - at`, but not beyond the beginning of the heal
 //! phase. If its point is not reached before that, the fault never begins.
 

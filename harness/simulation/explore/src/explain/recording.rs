@@ -6,7 +6,7 @@
 //!
 //! A long run has no trace in this second pass, which finds its milestones. A third pass records excerpts around them.
 //!
-//! `docs/reference/pages.md` has the rules.
+//! `docs/reference/reports.md` has the rules.
 
 mod excerpts;
 mod observers;

@@ -1,7 +1,7 @@
 //! Decides what the exit of a process means.
 //!
 //! A host collects the facts, and acts on their meaning. It does not know the faults of its disk, so a monitor adds those and asks again for the verdict.
-//! `docs/reference/exits.md` has the rules.
+//! `docs/reference/programs.md` has the rules.
 
 use stormglass_core::time::{Duration, Time};
 use stormglass_files::programs::Restart;

@@ -1,7 +1,7 @@
 //! Reads the report that a runtime prints when an exception or a panic ends a program.
 //!
 //! A report is known by its whole form and by the status of the exit. The same words in another line mean nothing.
-//! `docs/reference/exits.md` lists the forms.
+//! `docs/reference/programs.md` lists the forms.
 
 use stormglass_linux::Exit;
 use stormglass_linux::net::Errno;
