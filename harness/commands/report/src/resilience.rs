@@ -1,5 +1,6 @@
 //! The resilience report of a stack: for the terminal, as JSON, as Markdown and as a page. This file has what all of them say.
 
+mod comparison;
 #[cfg(feature = "html")]
 mod html;
 mod json;
@@ -14,10 +15,10 @@ use stormglass_core::time::Duration;
 pub use stormglass_explore::resilience::Resilience;
 use stormglass_explore::resilience::{Experiment, ExperimentKind, Measured, ServiceFault, TestResult};
 
+pub use comparison::side_by_side;
 #[cfg(feature = "html")]
 pub use html::html;
 pub use markdown::{fenced, inline};
-pub use text::side_by_side;
 
 const TEST_HEADINGS: [&str; 5] = ["test", "passed", "honest error", "suspect", "FAILED"];
 
@@ -143,7 +144,8 @@ impl<'r> Surveyed<'r> {
         let cells = (!self.rows().is_empty()).then(|| {
             format!("Each fault of a service lasts {outage}, and users send a request every {interval}.")
         });
-        let tries = (tries > 0).then(|| format!("Single faults at requests and tests: {tries}."));
+        let tries = (tries > 0)
+            .then(|| format!("Further runs with one fault each, at a call or in a rush: {tries}."));
         let more = (*left_out > 0).then(|| format!("The limit `tries` has left out {left_out}."));
         let missing = (experiments.len() < *planned)
             .then(|| format!("INTERRUPTED: {} experiments did not run.", planned - experiments.len()));

@@ -165,6 +165,8 @@ fn lost_writes_are_counted_and_compared() {
     assert!(run(&folder, "run compose.yaml --seeds 1 --no-shrink", 1).contains("violation  objectives"));
     write(&folder, "synced.yaml", "services: { store: { environment: { BUG: '' } } }");
     let text = run(&folder, "compare compose.yaml compose.yaml,synced.yaml --seeds 1", 1);
+    let conclusion = text.lines().find(|line| line.contains("The cells differ for")).expect(&text);
+    assert!(conclusion.contains("VIOLATED") && conclusion.contains("`store` (without power)"), "{text}");
     let differing = Vec::from_iter(text.lines().filter(|line| line.contains("writes lost")));
     assert!(
         matches!(differing[..], [line] if line.contains("without power") && line.ends_with("differs")),

@@ -167,7 +167,7 @@ fn a_value_must_last_also_if_it_is_replaced_or_searched_for() {
 fn a_try_meets_the_read_of_what_was_written() {
     let folder = stacks();
     // Three other tries meet the write, and one is a rush.
-    shows(&folder, "run misses.yaml --set seeds=1", 0, "Single faults at requests and tests: 5.");
+    shows(&folder, "run misses.yaml --set seeds=1", 0, "at a call or in a rush: 5.");
     edit(&folder, "misses.yaml", r#""correct""#, r#""errors""#);
     shows(&folder, "run edited.yaml --set seeds=1 --no-shrink", 1, "writes of `PUT /a/{n}` are lost");
 }

@@ -173,13 +173,10 @@ impl Compare {
             files::replace(file, |page| print(page, &html))?;
         }
         let page = self.html.as_ref().map(|file| format!("\n\n page     {}", file.display()));
-        let cells = if surveys.is_empty() {
-            String::new()
-        } else {
-            format!("\n\n{}", resilience::side_by_side(surveys))
-        };
+        let cells =
+            if surveys.is_empty() { String::new() } else { resilience::side_by_side(surveys) + "\n\n" };
         match self.format {
-            CompareFormat::Text => print(out, &(comparison.text() + &cells + &page.unwrap_or_default())),
+            CompareFormat::Text => print(out, &(cells + &comparison.text() + &page.unwrap_or_default())),
             CompareFormat::Json => print(out, &comparison.json_lines_with(surveys)),
         }
     }

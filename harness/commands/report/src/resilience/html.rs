@@ -4,8 +4,8 @@ use askama::Template;
 use stormglass_core::random::Seed;
 use stormglass_explore::resilience::{Experiment, ServiceFault};
 
+use super::comparison::{compared, conclusion};
 use super::map::Map;
-use super::text::compared;
 use super::{Cell, Surveyed, TEST_HEADINGS, story};
 use crate::findings::Findings;
 
@@ -123,6 +123,10 @@ impl Cell<'_> {
 }
 
 impl Page<'_, '_> {
+    fn conclusion(&self) -> String {
+        conclusion(self.stacks)
+    }
+
     /// The parts of a sentence, each with whether it was between backticks.
     fn parts(text: &str) -> Vec<(bool, &str)> {
         text.split('`').enumerate().map(|(index, part)| (index % 2 == 1, part)).collect()

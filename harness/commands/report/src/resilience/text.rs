@@ -1,9 +1,9 @@
 //! The resilience report for the terminal.
 
 use crate::table::aligned;
-use stormglass_explore::resilience::{Edge, ServiceFault};
+use stormglass_explore::resilience::Edge;
 
-use super::{Cell, Row, Surveyed, TEST_HEADINGS};
+use super::{Row, Surveyed, TEST_HEADINGS};
 use crate::table::filled_columns;
 
 /// Of more tests, only those that have failed get a row.
@@ -45,68 +45,6 @@ impl Surveyed<'_> {
         rows.truncate(shown);
         if rows.is_empty() { String::new() } else { aligned(&TEST_HEADINGS, &rows, 1..5) + &more }
     }
-}
-
-/// The cells of several stacks, with a column for each.
-#[must_use]
-pub fn side_by_side(all: &[Surveyed<'_>]) -> String {
-    let headings =
-        Vec::from_iter(["service", "fault"].into_iter().chain(all.iter().map(|it| it.name)).chain([""]));
-    let mut rows = Vec::new();
-    for (service, fault, cells) in compared(all) {
-        let texts = Vec::from_iter(cells.iter().map(|cell| cell.map_or("-".to_owned(), |it| it.summary())));
-        let differs = if cells.windows(2).all(|it| are_alike(it[0], it[1])) { "" } else { "differs" };
-        rows.push(
-            [vec![service.to_owned(), fault.words().to_owned()], texts, vec![differs.to_owned()]].concat(),
-        );
-    }
-    let mut lines = Vec::new();
-    for one in all {
-        let single_points =
-            one.single_points().into_iter().map(|it| format!("single point of failure: {it}"));
-        let findings = one.findings.iter().map(|it| format!("{}: {}", it.class.word(), it.line()));
-        lines.push(format!(
-            "{}: {}\n {}",
-            one.name,
-            one.findings.verdict(),
-            Vec::from_iter(findings.chain(single_points).chain([one.method()])).join("\n ")
-        ));
-    }
-    let table = (!rows.is_empty()).then(|| format!("Resilience\n{}", filled_columns(&headings, &rows)));
-    Vec::from_iter(table.into_iter().chain(lines)).join("\n\n")
-}
-
-/// Whether two cells differ by no more than the moment of their fault can explain.
-fn are_alike(one: Option<Cell<'_>>, other: Option<Cell<'_>>) -> bool {
-    let kind = |cell: Cell<'_>| {
-        (cell.flag(), cell.measured().map(|it| (it.failed > 0, it.lost() > 0, it.recovery.is_some())))
-    };
-    let figures = |cell: Option<Cell<'_>>| {
-        cell.and_then(|it| {
-            it.measured().map(|it| [it.downtime.as_millis(), it.failed as u64 * 250, it.lost() as u64 * 250])
-        })
-    };
-    let is_near = |(one, other): (u64, u64)| one.abs_diff(other) <= (one.max(other) / 5).max(500);
-    one.map(kind) == other.map(kind)
-        && figures(one).into_iter().flatten().zip(figures(other).into_iter().flatten()).all(is_near)
-}
-
-/// Each fault of each service, with its cell in each stack that has one.
-pub(super) fn compared<'r>(all: &[Surveyed<'r>]) -> Vec<(&'r str, ServiceFault, Vec<Option<Cell<'r>>>)> {
-    let (rows, mut services) = (Vec::from_iter(all.iter().map(Surveyed::rows)), Vec::new());
-    for row in rows.iter().flatten() {
-        services.extend((!services.contains(&row.service)).then_some(row.service));
-    }
-    let cells = |service: &str, fault| {
-        let own = |rows: &Vec<Row<'r>>| {
-            rows.iter().find(|it| it.service == service)?.cells.iter().find(|it| it.fault == fault).copied()
-        };
-        rows.iter().map(own).collect()
-    };
-    services
-        .into_iter()
-        .flat_map(|service| ServiceFault::ALL.map(|fault| (service, fault, cells(service, fault))))
-        .collect()
 }
 
 fn table(rows: &[Row<'_>]) -> String {
