@@ -6,7 +6,7 @@ use std::fs::read_to_string;
 
 use stormglass_core::control_groups::{MEMORY, limit_files};
 
-/// Allocators reserve address space in blocks. mimalloc takes 32 MiB at once, and as much again to align them.
+/// Allocators reserve address space in blocks, which have at least this size.
 const ALLOCATOR_BLOCKS: u64 = 64 << 20;
 
 /// The bytes that this process may still allocate: within `ulimit -v`, the limit of its container, and the memory of the
@@ -81,7 +81,13 @@ fn limits() -> impl Iterator<Item = Limit> {
         (machine, "VmRSS:", Counted::Pages),
     ];
     limits.into_iter().filter_map(|(total, used, counted)| {
-        total.map(|total| Limit { counted, total, left: total.saturating_sub(status(used)) })
+        let total = total?;
+        // The allocator's block can take the last addresses, and still be almost empty.
+        let unused = match counted {
+            Counted::Addresses => status("VmData:").saturating_sub(written()).min(ALLOCATOR_BLOCKS),
+            Counted::Pages => 0,
+        };
+        Some(Limit { counted, total, left: total.saturating_sub(status(used).saturating_sub(unused)) })
     })
 }
 
