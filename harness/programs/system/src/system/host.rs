@@ -18,6 +18,7 @@ pub(crate) mod member;
 mod open_files;
 mod placeholders;
 mod prepared;
+mod printed_results;
 pub(crate) mod shell;
 pub(crate) mod stack_state;
 pub(crate) mod thread_log;

@@ -1,5 +1,6 @@
 //! What the hosts of a stack report to its users: their calls, their logs, whether they are well, and how the test suite has ended.
 
+use super::printed_results::{marks_a_failed_test, sums_up_a_failure};
 use stormglass_core::id::Address;
 use stormglass_core::sorted::{SortedMap, SortedSet};
 use stormglass_core::time::Time;
@@ -188,26 +189,10 @@ impl Pass {
         self.exit == Some(Exit::Status(0)) && self.failed_tests().next().is_none() && !self.prints_failure()
     }
 
-    /// Without a JUnit file: whether its last lines report a failure, or that no test has run. A pipe such as `| tee` hides the status of a runner.
+    /// Without a JUnit file: whether its output reports a failure, or that no test has run. A pipe such as `| tee` hides the status of a runner.
     fn prints_failure(&self) -> bool {
-        let is_failure = |line: &String| {
-            let words = Vec::from_iter(line.split([' ', '\t', ',', ':']).filter(|it| !it.is_empty()));
-            let is_count = |word: &str| word.parse::<u32>().is_ok_and(|it| it > 0);
-            match words[..] {
-                ["AssertionError" | "FAIL" | "FAILED", ..] => true,
-                ["Ran", "0", "tests", ..]
-                | ["No", "tests", "found", ..]
-                | ["#" | "ℹ", "tests", "0"]
-                | ["0", "passing" | "examples", ..] => true,
-                _ if words.windows(3).any(|it| it == ["no", "tests", "ran"]) => true,
-                ["#" | "ℹ", "fail", count] | [count, "failing"] => is_count(count),
-                [.., "in", _] | [.., "in", _, _] | ["Tests", ..] => {
-                    words.windows(2).any(|it| is_count(it[0]) && it[1] == "failed")
-                }
-                _ => false,
-            }
-        };
-        self.tests.is_empty() && self.output.iter().rev().take(SUMMARY_LINES).any(is_failure)
+        let is_summary = self.output.iter().rev().take(SUMMARY_LINES).any(|it| sums_up_a_failure(it));
+        self.tests.is_empty() && (is_summary || self.output.iter().any(|it| marks_a_failed_test(it)))
     }
 
     /// Without a JUnit file: how many tests it has skipped, by its last lines.
@@ -236,8 +221,9 @@ impl Pass {
     pub(crate) fn complaints(&self) -> Vec<String> {
         let named = Vec::from_iter(self.failed_tests().take(3).map(|(name, why)| format!("{name}: {why}")));
         let marks = ["FAIL", "ERROR ", "not ok", "--- FAIL", "E  ", "✕", "✖", "AssertionError"];
-        let marked =
-            self.output.iter().filter(|line| marks.iter().any(|it| line.trim_start().starts_with(it)));
+        let marked = self.output.iter().filter(|line| {
+            marks_a_failed_test(line) || marks.iter().any(|it| line.trim_start().starts_with(it))
+        });
         let last = |lines: Vec<&String>, most: usize| {
             Vec::from_iter(lines[lines.len().saturating_sub(most)..].iter().map(|&it| it.clone()))
         };
