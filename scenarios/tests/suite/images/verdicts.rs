@@ -143,7 +143,9 @@ fn a_good_status_does_not_hide_damaged_data() {
     edit(&folder, "bookings.yaml", "correct]", "no-volume]");
     edit(&folder, "edited.yaml", r#", then: "GET /bookings/{/id}""#, "");
     shows(&folder, line, 3, "`api` saves data under /bookings");
-    for summary in ["=== 1 failed in 0.1s ===", "Ran 0 tests in 0.000s", "=== no tests ran in 0.1s ==="] {
+    for summary in
+        ["=== 1 failed in 0.1s ===", "[FAIL] books", "Ran 0 tests in 0.000s", "=== no tests ran in 0.1s ==="]
+    {
         edit(&folder, "bookings.yaml", "exit !!", &format!(r#"print "{summary}\n"; "#));
         shows(&folder, &format!("{line} --test tests"), 2, "without any fault, the suite `tests` fails");
     }
@@ -160,6 +162,33 @@ fn a_value_must_last_also_if_it_is_replaced_or_searched_for() {
         edit(&folder, "edited.yaml", "correct]", "memory]");
         shows(&folder, line, 1, &format!("acknowledged writes of `PUT {path}` are lost"));
     }
+}
+
+#[test]
+#[ignore = "runs many real processes: just servers-test"]
+fn a_loss_is_seen_behind_a_redirect_an_empty_list_or_an_error() {
+    let (folder, line) = (stacks(), &format!("run edited.yaml {QUICK}"));
+    let choose = |write: &str, read: &str| {
+        edit(&folder, "links.yaml", "/write/", &format!("/{write}/"));
+        edit(&folder, "edited.yaml", "/read", read);
+    };
+    for (write, read, code, phrase) in [
+        ("form", "/page", 1, "are lost"),
+        ("form", "/text/{n}", 1, "are lost"),
+        ("api", "/follow/{n}", 1, "are lost"),
+        ("api", "/search?q=/to-{n}", 1, "are lost"),
+        ("api", "/count?q=/to-{n}", 1, "are lost"),
+        ("api", "/previews/{n}", 3, "the list `previews` of something"),
+    ] {
+        choose(write, read);
+        run(&folder, line, 0);
+        edit(&folder, "edited.yaml", "correct]", "memory]");
+        shows(&folder, line, code, phrase);
+    }
+    choose("ignore", "/page");
+    shows(&folder, line, 3, "does not show that it has succeeded");
+    choose("api", "/private/{n}");
+    shows(&folder, line, 2, "302, to an address without a value");
 }
 
 #[test]

@@ -14,6 +14,17 @@ pub(crate) struct Answer {
     pub(super) is_reusable: bool,
 }
 
+impl Answer {
+    /// What it shows if it is no error: its body, or the address to which it redirects.
+    pub(crate) fn content(&self) -> Option<&[u8]> {
+        match self.status {
+            200..=299 => Some(&self.body),
+            301..=303 | 307 | 308 => self.location.as_deref().map(str::as_bytes),
+            _ => None,
+        }
+    }
+}
+
 /// The bytes are not HTTP.
 #[derive(Debug, PartialEq)]
 pub(super) struct Malformed;

@@ -16,9 +16,9 @@ const FAILED: [&str; 4] = ["fail", "error", "cancel", "abort"];
 const WAITING: [&str; 5] = ["pending", "queued", "enqueued", "waiting", "processing"];
 const SECRETS: [&str; 4] = ["pass", "secret", "token", "key"];
 
-/// The values of a JSON text by their pointers. A list has its length at its own pointer.
+/// The values of a JSON text by their pointers. A list has its length at its own pointer, and that pointer is also in the second field.
 #[derive(Clone, Default)]
-pub(super) struct Fields(SortedMap<String, Value>);
+pub(super) struct Fields(SortedMap<String, Value>, Vec<String>);
 
 /// A thing that users have created: the body of its request, the answer to that, its first read, and its read after the recovery.
 #[derive(Clone, Default)]
@@ -43,7 +43,10 @@ impl Fields {
             Value::Object(fields) => {
                 fields.into_iter().for_each(|(key, it)| self.add(format!("{pointer}/{key}"), it));
             }
-            Value::Array(items) => _ = self.0.insert(pointer, items.len().into()),
+            Value::Array(items) => {
+                self.1.push(pointer.clone());
+                self.0.insert(pointer, items.len().into());
+            }
             _ => _ = self.0.insert(pointer, value),
         }
     }
@@ -128,6 +131,23 @@ impl Versions {
         let differs =
             |(pointer, it): &(&String, &Value)| self.last.0.get(*pointer).is_some_and(|last| last != *it);
         self.first.0.iter().filter(differs).map(|(pointer, _)| pointer).collect()
+    }
+
+    /// Whether a length or a number was positive in its first read, and is zero in its last one.
+    fn has_become_zero(&self, pointer: &String) -> bool {
+        let count = |read: &Fields| read.0.get(pointer).and_then(Value::as_u64);
+        count(&self.first) > Some(0) && count(&self.last) == Some(0)
+    }
+
+    pub(super) fn emptied_list(&self) -> Option<&String> {
+        self.first.1.iter().find(|it| self.has_become_zero(it))
+    }
+
+    /// Whether a search now counts no hits.
+    pub(super) fn has_lost_its_total(&self) -> bool {
+        let is_total =
+            |it: &str| ["total", "count", "hits"].iter().any(|word| it.to_ascii_lowercase().contains(word));
+        self.first.counts().any(|(pointer, _)| is_total(pointer) && self.has_become_zero(pointer))
     }
 
     /// Whether a value that was written has vanished.

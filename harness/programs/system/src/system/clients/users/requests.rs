@@ -51,6 +51,15 @@ pub(crate) fn repeats(body: &[u8], value: &str) -> bool {
     repetitions(body, value) > 0
 }
 
+/// Whether the content of a successful read shows that the request with this number has taken effect.
+pub(crate) fn confirms(request: &UserRequest, number: u64, content: &[u8]) -> bool {
+    let values = unique_values(request, number);
+    match &values[..] {
+        [] => request.then.as_ref().is_some_and(|it| it.contains('{')),
+        _ => values.iter().any(|it| repeats(content, it)),
+    }
+}
+
 /// The request with this number.
 pub(crate) fn bytes(request: &UserRequest, entry: &Entry, stack: &Stack, number: u64) -> Vec<u8> {
     let fill = |text: &str| filled(text, number);

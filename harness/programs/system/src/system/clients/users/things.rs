@@ -28,9 +28,15 @@ struct Thing {
     echo: Option<String>,
     /// Whether that value is in the read's own path, and the first answer had it more than once. A search repeats its query also without a hit.
     is_searched: bool,
+    /// Whether the read has such a value in its query, so that it must keep its hits.
+    has_query: bool,
     versions: Versions,
     /// After the recovery: whether it exists, if the answer says so.
     exists: Option<Option<bool>>,
+    /// Whether its last read has got the error of a server.
+    is_broken: bool,
+    /// A list that its last read has lost, and that things of its age have in the rehearsal.
+    emptied: Option<String>,
     /// Whether a later thing has got its name.
     is_replaced: bool,
 }
@@ -49,10 +55,23 @@ impl Things {
             same.for_each(|it| (it.exists, it.is_replaced) = (Some(Some(false)), true));
         }
         self.replaced.acknowledge(number);
-        let echo = visit.echo.and_then(|index| unique_values(request, number).into_iter().nth(index));
+        let values = unique_values(request, number);
+        let has_query =
+            read.request.split_once('?').is_some_and(|(_, query)| values.iter().any(|it| query.contains(it)));
+        let echo = visit.echo.and_then(|index| values.into_iter().nth(index));
         let sent = Fields::of(filled(&request.body, number).as_bytes());
         let versions = Versions { sent, answered: Fields::of(answer), ..Versions::default() };
-        self.all.push(Thing { read, echo, is_searched: false, versions, exists: None, is_replaced: false });
+        self.all.push(Thing {
+            read,
+            echo,
+            is_searched: false,
+            has_query,
+            versions,
+            exists: None,
+            is_broken: false,
+            emptied: None,
+            is_replaced: false,
+        });
         self.all.len() - 1
     }
 
@@ -81,13 +100,19 @@ impl Things {
     pub(super) fn note_last_read(&mut self, index: usize, answer: Option<&HttpAnswer>, visit: &Visit) {
         // Some requests always use one name, and each of them replaces the values of the last.
         let has_names = self.all.iter().any(|it| it.read.request != self.all[0].read.request);
-        let answer = answer.filter(|it| matches!(it.status, 200..300 | 404 | 410));
-        let found = answer.filter(|it| it.status < 300).map(|it| &it.body[..]);
+        self.all[index].is_broken = answer.is_some_and(|it| it.status >= 500);
+        let may_redirect = !visit.is_direct && visit.echo.is_some();
+        let answer = answer
+            .filter(|it| matches!(it.status, 200..300 | 404 | 410) || may_redirect && it.content().is_some());
+        let found = answer.and_then(HttpAnswer::content);
         let is_gone = index + 1 == self.all.len() && found.is_some_and(|it| self.replaced.is_missing_in(it));
         let (thing, usual) = (&mut self.all[index], visit.values.unwrap_or(0));
         thing.versions.last = found.filter(|_| has_names).map(Fields::of).unwrap_or_default();
+        let emptied = thing.versions.emptied_list();
+        thing.emptied = emptied.filter(|_| found.is_some_and(|it| count_values(it) < usual)).cloned();
         let is_whole = |body: &[u8]| {
             (usual == 0 || count_values(body) * 2 > usual)
+                && !(thing.has_query && (emptied.is_some() || thing.versions.has_lost_its_total()))
                 && thing.echo.as_ref().is_none_or(|it| repetitions(body, it) > usize::from(thing.is_searched))
                 && !thing.versions.is_emptied()
         };
@@ -124,7 +149,11 @@ impl Things {
     }
 
     pub(super) fn loss(&self, title: String) -> Option<Loss> {
-        let lost = self.all.iter().filter(|it| it.exists == Some(Some(false))).count();
+        // If a later thing can be read, the error of an earlier one is no outage.
+        let last_found = self.all.iter().rposition(|it| it.exists == Some(Some(true))).unwrap_or(0);
+        let broken =
+            self.all[..last_found].iter().filter(|it| it.is_broken && it.exists == Some(None)).count();
+        let lost = broken + self.all.iter().filter(|it| it.exists == Some(Some(false))).count();
         let is_known =
             lost > 0 || self.nameless == 0 && self.all.iter().all(|it| it.exists.flatten().is_some());
         let written = self.all.len() + self.nameless;
@@ -159,6 +188,14 @@ impl Things {
         let ignored = comparing::ignored_field(&self.versions()).filter(|_| !is_shown).map(|it| {
             format!("each `{title}` writes another {}, and all reads show the same", comparing::name(it))
         });
-        comparing::doubts(&title, &self.versions()).into_iter().chain(canned).chain(ignored).collect()
+        let emptied = self.all.iter().find_map(|it| it.emptied.as_ref()).map(|it| {
+            format!("the list {} of something that `{title}` has created is now empty", comparing::name(it))
+        });
+        comparing::doubts(&title, &self.versions())
+            .into_iter()
+            .chain(canned)
+            .chain(ignored)
+            .chain(emptied)
+            .collect()
     }
 }

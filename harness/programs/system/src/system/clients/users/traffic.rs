@@ -9,7 +9,7 @@ use stormglass_files::programs::{Entry, UserRequest};
 
 use super::HttpAnswer;
 use super::links::Fetch;
-use super::requests::{bytes, count_values, read_back, title, unique_values};
+use super::requests::{bytes, confirms, count_values, read_back, title, unique_values};
 use super::tallies::{Tallies, Writes};
 use super::things::Things;
 use super::visits::{Step, Visits};
@@ -43,6 +43,8 @@ enum Purpose {
     Request(usize),
     /// The read before a write that replaces a value, with the index of the request.
     Before(usize),
+    /// The read after a write that was redirected, with the index and the number of the request. A redirect also follows a failure.
+    Confirm(usize, u64),
     /// With the indexes of the request and of what it has created.
     Then(usize, usize),
     Check(usize, usize),
@@ -50,8 +52,11 @@ enum Purpose {
 
 impl Purpose {
     const fn request(self) -> usize {
-        let (Purpose::Request(it) | Purpose::Before(it) | Purpose::Then(it, _) | Purpose::Check(it, _)) =
-            self;
+        let (Purpose::Request(it)
+        | Purpose::Before(it)
+        | Purpose::Confirm(it, _)
+        | Purpose::Then(it, _)
+        | Purpose::Check(it, _)) = self;
         it
     }
 }
@@ -134,13 +139,19 @@ impl Traffic {
         let (request, visit) = (&self.requests[index].1, &step.rehearsed.requests[index]);
         let line = match purpose {
             Purpose::Request(_) => &request.request,
-            Purpose::Before(_) | Purpose::Then(..) => request.then.as_ref().expect("it has been sent"),
+            Purpose::Before(_) | Purpose::Confirm(..) | Purpose::Then(..) => {
+                request.then.as_ref().expect("it has been sent")
+            }
             Purpose::Check(_, thing) => {
                 return self.seen[index].things.note_last_read(thing, result.as_ref().ok(), visit);
             }
         };
         let error = match result {
-            Ok(HttpAnswer { status: 404 | 410, .. }) if matches!(purpose, Purpose::Before(_)) => None,
+            Ok(HttpAnswer { status: 404 | 410, .. })
+                if matches!(purpose, Purpose::Before(_) | Purpose::Confirm(..)) =>
+            {
+                None
+            }
             Ok(answer) if is_redirect(answer.status) && visit.is_direct => Some(answer.status.to_string()),
             Ok(answer) => error_of_answer(answer.status, &answer.body),
             Err(error) => Some(error.clone()),
@@ -153,7 +164,13 @@ impl Traffic {
             _ => visits.add(title(line), began..step.now, error, status),
         }
         let things = &mut self.seen[index].things;
-        match (purpose, answer.filter(|it| (200..300).contains(&it.status)).map(|it| &it.body[..])) {
+        let is_redirected = answer.is_some_and(|it| is_redirect(it.status));
+        match (purpose, answer.and_then(HttpAnswer::content)) {
+            (Purpose::Request(_), _) if is_redirected => {
+                if let Some(read) = read_back(request, number, &[]) {
+                    self.send(index, &read, Purpose::Confirm(index, number), step);
+                }
+            }
             (Purpose::Request(_), Some(body)) => self.note_success((index, number), body, step),
             // A missing value is not replaced. If it does not return, the read after the recovery finds it lost.
             (Purpose::Before(_), body)
@@ -161,15 +178,23 @@ impl Traffic {
             {
                 self.send_request(index, step);
             }
-            (Purpose::Then(_, thing), Some(body)) => {
-                things.note_first_read(thing, body);
-                things.replaced.note_read(body);
-                if has_one_place(&self.requests[index].1) {
-                    let seen = &mut self.seen[index];
-                    seen.tallies.observe(body, seen.writes);
-                }
+            (Purpose::Confirm(_, number), Some(body)) if confirms(request, number, body) => {
+                let read = read_back(request, number, &[]).expect("it has been sent");
+                let thing = things.add((request, number), (&[], read), visit);
+                self.seen[index].writes.acknowledged += 1;
+                self.note_read((index, thing), body);
             }
+            (Purpose::Then(_, thing), Some(body)) => self.note_read((index, thing), body),
             _ => {}
+        }
+    }
+
+    fn note_read(&mut self, (index, thing): (usize, usize), body: &[u8]) {
+        let seen = &mut self.seen[index];
+        seen.things.note_first_read(thing, body);
+        seen.things.replaced.note_read(body);
+        if has_one_place(&self.requests[index].1) {
+            seen.tallies.observe(body, seen.writes);
         }
     }
 

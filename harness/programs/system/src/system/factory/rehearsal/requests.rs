@@ -13,7 +13,7 @@ use crate::system::clients::users::is_redirect;
 use crate::system::clients::users::{
     Errand, HttpAnswer, NOT_HTTP, TIMEOUT, read_back, request_bytes, request_title,
 };
-use crate::system::clients::users::{count_values, repeats, unique_values};
+use crate::system::clients::users::{confirms, count_values, repeats, unique_values};
 use crate::system::host::calls::error_of_answer;
 use crate::system::output::text::excerpt;
 
@@ -329,15 +329,30 @@ impl Rehearsal<'_, '_> {
             .is_some_and(|it| it.misses_published_ports().is_some() && !it.is_reached_at(entry.port))
     }
 
+    /// Sends a `then`. A redirect shows a thing only if its address has one of the values that were written, because it may lead to a login.
+    fn read(&mut self, entry: &Entry, read: &UserRequest, values: &[String]) -> Result<HttpAnswer, Failure> {
+        let answer = self.judged(entry, read, 400)?;
+        let is_shown = answer.content().is_some_and(|address| values.iter().any(|it| repeats(address, it)));
+        if (300..400).contains(&answer.status) && !is_shown {
+            let text = format!(
+                "{}, to an address without a value that the request has written with `{{n}}` or `{{uuid}}`",
+                answer.status
+            );
+            return Err(Failure { text, is_of_server: false });
+        }
+        Ok(answer)
+    }
+
     /// Reads the oldest thing that a request has created once more, because a worker may rightly change a new one.
     fn learn_content(&mut self, visit: &mut Visit) {
         let own = Vec::from_iter(self.created.iter().filter(|it| it.0 == visit.written).cloned());
         // A request that always uses one name replaces its earlier values.
         let [(_, number, read), (.., next), ..] = &own[..] else { return };
-        let Ok(answer) = self.judged(&visit.entry, read, 300) else { return };
+        let Ok(answer) = self.judged(&visit.entry, read, 400) else { return };
+        let content = answer.content().unwrap_or(&answer.body);
         let values = unique_values(&self.stage.stack().request(visit), *number);
-        visit.values = Some(count_values(&answer.body));
-        visit.echo = values.iter().position(|it| read.request != next.request && repeats(&answer.body, it));
+        visit.values = Some(count_values(content));
+        visit.echo = values.iter().position(|it| read.request != next.request && repeats(content, it));
     }
 
     /// Whether it has got the page that the server of a single-page application sends for any path.
@@ -373,8 +388,17 @@ impl Rehearsal<'_, '_> {
             };
             let read = read_back(request, self.number, &answers[0].body).ok_or_else(lacks);
             self.created.extend(read.iter().map(|read| (visit.written, self.number, read.clone())));
-            match read.and_then(|read| self.judged(&visit.entry, &read, 300)) {
-                Ok(answer) => answers.push(answer),
+            let number = self.number;
+            match read.and_then(|read| self.read(&visit.entry, &read, &unique_values(request, number))) {
+                Ok(answer) => {
+                    if is_redirect(answers[0].status)
+                        && !answer.content().is_some_and(|it| confirms(request, number, it))
+                    {
+                        let what = "is redirected, and its `then` does not show that it has succeeded; put `{uuid}` into a value that is read back";
+                        self.unhandled.insert((request_title(&request.request), what));
+                    }
+                    answers.push(answer);
+                }
                 Err(mut failure) => {
                     failure.text.extend(
                         (then.contains('{') && !then.contains("{/"))
