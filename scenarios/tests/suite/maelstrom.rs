@@ -160,9 +160,9 @@ fn a_killed_node_loses_its_memory_and_a_paused_one_keeps_it() {
     let line = "maelstrom test -w unique-ids --bin node --node-count 1 --time-limit 4 --nemesis-interval 1 --seeds 1 --no-shrink";
     for (faults, code, expected) in [
         ("kill", 1, "was returned twice"),
-        ("partition,kill,pause", 1, "was returned twice"),
+        ("kill,pause", 1, "was returned twice"),
         ("pause", 0, "everything as expected"),
-        ("partition", 0, "a single node cannot be partitioned"),
+        ("partition", 2, "a single node cannot be partitioned"),
         ("kill,clock", 2, "More faults"),
     ] {
         let report = run(&folder, &format!("{line} --nemesis {faults}"), code);

@@ -74,10 +74,12 @@ impl Maelstrom {
                 "each consistency model has its own scenario; name only one with --save",
             ));
         }
-        let files = models.into_iter().map(|model| self.write(app, model)).collect::<Result<Vec<_>, _>>()?;
         if self.options.nemesis.contains(&Nemesis::Partition) && self.options.node_count() == 1 {
-            notice("note:  a single node cannot be partitioned, so the runs have no partitions");
+            return Err(UsageError::new(
+                "a single node cannot be partitioned; raise --node-count, or leave `partition` out of --nemesis",
+            ));
         }
+        let files = models.into_iter().map(|model| self.write(app, model)).collect::<Result<Vec<_>, _>>()?;
         if shows_run {
             self.show_first_run(app, &files[0], out)?;
         }

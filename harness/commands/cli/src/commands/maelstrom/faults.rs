@@ -23,7 +23,7 @@ const TARGETS: [(u32, &str); 4] = [(1, "one"), (2, "all"), (5, "minority"), (3, 
 pub(super) fn tables(options: &Options, warm_up: Duration) -> Result<Vec<String>, UsageError> {
     let (limit, interval) = (options.time_limit, options.nemesis_interval.unwrap_or(INTERVAL));
     let (mut first, mut tables) = (warm_up.max(interval.min(limit) / 2), Vec::new());
-    if options.nemesis.contains(&Nemesis::Partition) && options.node_count() > 1 {
+    if options.nemesis.contains(&Nemesis::Partition) {
         for ((at, lasts), shape) in
             periods(first, interval, limit)?.into_iter().zip(in_turn(&SHAPES, options))
         {
