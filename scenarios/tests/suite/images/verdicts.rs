@@ -123,6 +123,7 @@ fn a_good_status_does_not_hide_damaged_data() {
         ("segment", "--set stack.interval=10ms", 1, "acknowledged writes of `POST /bookings` are lost"),
         ("cancel", "--test tests", 1, "200 open"),
         ("price", "", 3, "`price` of something that `POST /bookings` has created"),
+        ("cents", "", 3, "`cents` of something that `POST /bookings` has created"),
         ("number", "", 3, "now repeats a number"),
         ("job", "", 3, "keeps its first value"),
         ("worker", "", 3, "keeps its first value"),
@@ -136,6 +137,16 @@ fn a_good_status_does_not_hide_damaged_data() {
         edit(&folder, "bookings.yaml", "correct]", &format!("{bug}]"));
         shows(&folder, format!("{line} {options}").trim_end(), code, phrase);
     }
+    edit(&folder, "bookings.yaml", "correct]", "seeds]");
+    edit(&folder, "edited.yaml", "    - { request: POST", "    # { request: POST");
+    shows(&folder, line, 3, "has gone from 2 to 4, although users write nothing");
+    edit(
+        &folder,
+        "bookings.yaml",
+        r#""POST /cancellations/$$id"; exit !!(call "api", "GET /cancellations/$$id")[1]"#,
+        r#""GET /bookings/0""#,
+    );
+    shows(&folder, &format!("{line} --test tests"), 3, "although each of its requests gets an error");
     let worker = r#"  worker: { image: tiny-perl, init: true, volumes: ["./http.pl:/app/Http.pm:ro"], command: [perl, -I/app, -MHttp, -e, 'call "api", "GET /rates" while select(undef, undef, undef, 0.5) + 1'] }"#;
     edit(&folder, "bookings.yaml", "correct]", "idle]");
     edit(&folder, "edited.yaml", "  tests:", &format!("{worker}\n  tests:"));

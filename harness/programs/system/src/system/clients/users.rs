@@ -6,6 +6,7 @@ mod comparing;
 mod duplicates;
 mod findings;
 mod links;
+mod lists;
 mod logins;
 mod losses;
 mod markers;

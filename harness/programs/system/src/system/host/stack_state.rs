@@ -195,22 +195,25 @@ impl Pass {
         self.tests.is_empty() && (is_summary || self.output.iter().any(|it| marks_a_failed_test(it)))
     }
 
-    /// Without a JUnit file: how many tests it has skipped, by its last lines.
+    /// Without a JUnit file: how many tests it has skipped or expected to fail, by its last lines.
     pub(crate) fn printed_skips(&self) -> Option<u32> {
         let skips = |part: &str| {
             let part = part.to_lowercase();
             match Vec::from_iter(part.split(|it: char| !it.is_alphanumeric()).filter(|it| !it.is_empty()))[..]
             {
-                [.., count, "skipped" | "skips" | "pending"]
-                | ["skipped" | "skip", count]
+                [.., count, "skipped" | "skips" | "pending" | "xfailed" | "todo"]
+                | ["skipped" | "skip" | "todo", count]
                 | ["ok", "skipped", count]
-                | [count, "skipped", "in", ..]
-                | [count, "skipped", _] => count.parse().ok(),
+                | [.., "expected", "failures", count]
+                | [count, "skipped" | "xfailed", "in", ..]
+                | [count, "skipped", _] => count.parse::<u32>().ok(),
                 _ => None,
             }
         };
-        let parts = self.output.iter().rev().take(SUMMARY_LINES).flat_map(|line| line.split([',', '|', 'ℹ']));
-        (self.tests.is_empty() && self.skipped.is_empty()).then(|| parts.filter_map(skips).max().unwrap_or(0))
+        let of_line =
+            |line: &String| line.split([',', '|', 'ℹ']).filter_map(skips).fold(0, u32::saturating_add);
+        let counts = self.output.iter().rev().take(SUMMARY_LINES).map(of_line);
+        (self.tests.is_empty() && self.skipped.is_empty()).then(|| counts.max().unwrap_or(0))
     }
 
     pub(crate) fn failed_tests(&self) -> impl Iterator<Item = (&str, &str)> {
@@ -249,6 +252,8 @@ mod tests {
             ("3 passed, 2 skipped, 1 warning in 0.12s", 2),
             ("Tests:       2 skipped, 3 passed, 5 total", 2),
             ("      Tests  3 passed | 2 skipped (5)", 2),
+            ("1 passed, 1 skipped, 2 xfailed in 0.12s", 3),
+            ("OK (expected failures=1)", 1),
             ("ℹ skipped 2", 2),
             ("  2 pending", 2),
             ("5 runs, 7 assertions, 0 failures, 0 errors, 2 skips", 2),

@@ -51,6 +51,10 @@ impl Fields {
         }
     }
 
+    pub(super) fn lengths(&self) -> impl Iterator<Item = (&String, u64)> {
+        self.counts().filter(|(pointer, _)| self.1.contains(pointer))
+    }
+
     pub(super) fn counts(&self) -> impl Iterator<Item = (&String, u64)> {
         self.0
             .iter()
@@ -168,7 +172,7 @@ pub(super) fn doubts(title: &str, things: &[&Versions]) -> Vec<String> {
         ),
         (changed, "no longer has the value that was written"),
         (
-            changed_code(things).filter(|it| Some(*it) != changed),
+            changed_code(things).or_else(|| scaled_number(things)).filter(|it| Some(*it) != changed),
             "has changed, although later things keep theirs",
         ),
         (repeated_number(things), "has counted at first, and now repeats a number"),
@@ -217,6 +221,27 @@ fn changed_code<'t>(things: &[&'t Versions]) -> Option<&'t String> {
                 .filter(|(it, _)| it.first.0.contains_key(*pointer) && !it.last.0.is_empty());
             later.filter(|(_, other)| **other == rest).count() >= SAMPLES && is_code(pointer)
         })
+    })
+}
+
+/// A number that has changed by one factor in the first things, and not in several later ones that have otherwise changed alike. A clock or a
+/// rank changes by different factors, and versions and attempts begin at 0 or 1.
+fn scaled_number<'t>(things: &[&'t Versions]) -> Option<&'t String> {
+    let moved = things.first()?.moved();
+    moved.iter().copied().find(|pointer| {
+        let factor = |thing: &&Versions| {
+            let [first, last] =
+                [&thing.first, &thing.last].map(|it| it.0.get(*pointer).and_then(Value::as_f64));
+            let first = first.filter(|it| it.abs() > 1.0 && it.abs() < LARGEST_COUNT as f64)?;
+            Some(last? / first)
+        };
+        let is_near = |one: f64, other: f64| (one - other).abs() < 1e-9;
+        let rest = Vec::from_iter(moved.iter().copied().filter(|it| it != pointer));
+        let factors = Vec::from_iter(things.iter().filter_map(factor));
+        let scaled = factors.iter().take_while(|it| is_near(**it, factors[0]) && !is_near(**it, 1.0)).count();
+        scaled > 1
+            && factors[scaled..].iter().all(|it| is_near(*it, 1.0))
+            && things.iter().filter(|it| factor(it).is_some() && it.moved() == rest).count() >= SAMPLES
     })
 }
 
@@ -317,6 +342,19 @@ mod tests {
         assert_eq!(judged(&["{'n':1}|{'a':{'n':1},'version':1}|{'a':{'n':1},'version':2}"]), (false, vec![]));
         assert_eq!(judged(&["{'n':'x'}|{'n':'x'}|{'n':''}"]), (true, vec![]));
         assert!(judged(&["{'n':1}|{'n':1}|{'n':100}"]).1[0].starts_with("`n` of something"));
+    }
+
+    #[test]
+    fn a_number_must_not_be_scaled_in_the_first_things_alone() {
+        let is_doubt = |numbers: [(u32, u32); 5]| {
+            let texts = numbers.map(|(first, last)| format!("{{}}|{{'n':{first}}}|{{'n':{last}}}"));
+            !judged(&texts.each_ref().map(String::as_str)).1.is_empty()
+        };
+        assert!(is_doubt([(20, 2_000), (30, 3_000), (40, 40), (50, 50), (70, 70)]));
+        assert!(is_doubt([(20, 0), (20, 0), (20, 20), (20, 20), (20, 20)]));
+        let time_left = [(60, 50), (60, 55), (60, 60), (60, 60), (60, 60)];
+        let version = [(1, 2), (1, 2), (1, 1), (1, 1), (1, 1)];
+        assert!(!is_doubt(time_left) && !is_doubt(version) && !is_doubt([(20, 40); 5]));
     }
 
     #[test]

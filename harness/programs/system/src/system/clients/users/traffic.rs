@@ -9,6 +9,7 @@ use stormglass_files::programs::{Entry, UserRequest};
 
 use super::HttpAnswer;
 use super::links::Fetch;
+use super::lists::Lists;
 use super::requests::{bytes, confirms, count_values, read_back, title, unique_values};
 use super::tallies::{Tallies, Writes};
 use super::things::Things;
@@ -66,6 +67,7 @@ struct Seen {
     things: Things,
     writes: Writes,
     tallies: Tallies,
+    lists: Lists,
     /// Whether its last answer has lacked most of the values that it had in the rehearsal.
     is_hollow: bool,
 }
@@ -214,7 +216,10 @@ impl Traffic {
             None if is_read(request) => {
                 seen.is_hollow =
                     visit.values.is_some_and(|usual| usual > 0 && count_values(body) * 2 <= usual);
-                written.into_iter().for_each(|written| seen.tallies.observe(body, written));
+                match written {
+                    Some(written) => seen.tallies.observe(body, written),
+                    None => seen.lists.observe(body),
+                }
             }
             None => {}
         }
@@ -273,7 +278,7 @@ impl Traffic {
     /// The signs that writes are damaged, although they are still there. A total that changes without a fault is no such sign.
     pub(super) fn doubts(&self, is_calm: bool) -> Vec<String> {
         let of_request = |((_, request), seen): (&(Entry, UserRequest), &Seen)| {
-            let tally = seen.tallies.doubt().filter(|_| !is_calm).map(|it| {
+            let tally = seen.tallies.doubt().or_else(|| seen.lists.doubt()).filter(|_| !is_calm).map(|it| {
                 format!(
                     "in the answers to `{}`, {it}",
                     title(request.then.as_ref().unwrap_or(&request.request))

@@ -38,11 +38,21 @@ pub(super) fn rehearse(stage: &mut Stage<'_>, rehearsed: &mut Rehearsed) -> Resu
             .help("it must pass before faults can show anything"));
     }
     let member = stage.member.clone();
-    if stage.state().wiretap.calls_since(first.began).iter().all(|call| !member.is_suite(call.caller)) {
+    let is_own = |call: &&&Call| member.is_suite(call.caller);
+    let calls = stage.state().wiretap.calls_since(first.began);
+    let (sent, worked) =
+        (calls.iter().filter(is_own).count(), calls.iter().filter(is_own).any(|it| it.error().is_none()));
+    if sent == 0 {
         return Err(problem(format!(
             "the suite `{name}` passes, but has sent no request to another service"
         ))
         .help("name a service whose command runs integration tests"));
+    }
+    if !worked {
+        let text = format!(
+            "the suite `{name}` passes, although each of its requests gets an error; let it assert something that works"
+        );
+        rehearsed.untested.push(Sign::AllRefused.note(&name, text));
     }
     let second = run(stage).ok();
     let errors = [&first].into_iter().chain(&second).flat_map(|pass| {
@@ -63,7 +73,7 @@ pub(super) fn rehearse(stage: &mut Stage<'_>, rehearsed: &mut Rehearsed) -> Resu
     }
     if let Some(count @ 1..) = first.printed_skips() {
         let text = format!(
-            "the suite skips {count} of its tests without any fault, so no run tests those; give them what they need"
+            "the suite skips {count} of its tests without any fault, or expects them to fail, so no run tests those; give them what they need"
         );
         rehearsed.untested.push(Sign::SkippedTest.note(&name, text));
     }
