@@ -40,8 +40,10 @@ pub(super) fn rehearse(stage: &mut Stage<'_>, rehearsed: &mut Rehearsed) -> Resu
     let member = stage.member.clone();
     let is_own = |call: &&&Call| member.is_suite(call.caller);
     let calls = stage.state().wiretap.calls_since(first.began);
-    let (sent, worked) =
-        (calls.iter().filter(is_own).count(), calls.iter().filter(is_own).any(|it| it.error().is_none()));
+    let (sent, worked) = (
+        calls.iter().filter(is_own).count(),
+        calls.iter().filter(is_own).any(|it| it.error().is_none() && it.status() < Some(400)),
+    );
     if sent == 0 {
         return Err(problem(format!(
             "the suite `{name}` passes, but has sent no request to another service"
