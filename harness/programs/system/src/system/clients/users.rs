@@ -47,7 +47,7 @@ use markers::Markers;
 use recovery::{Recovery, Sources};
 pub(crate) use requests::{bytes as request_bytes, read_back, title as request_title};
 pub(crate) use requests::{confirms, count_values, repeats, unique_values};
-pub(crate) use suite::{command_suite, errors_of};
+pub(crate) use suite::{calls_of, command_suite, errors_of};
 use traffic::Traffic;
 pub(crate) use traffic::is_redirect;
 use visits::Step;

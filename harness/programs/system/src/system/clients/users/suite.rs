@@ -49,7 +49,7 @@ pub(crate) fn errors_of<'s>(pass: &Pass, state: &'s StackState, member: &Member)
     calls
 }
 
-fn calls_of<'s>(pass: &Pass, state: &'s StackState, member: &Member) -> Vec<&'s Call> {
+pub(crate) fn calls_of<'s>(pass: &Pass, state: &'s StackState, member: &Member) -> Vec<&'s Call> {
     let mut calls = state.wiretap.calls_since(pass.began);
     calls.retain(|call| member.is_suite(call.caller) && pass.ended.is_none_or(|ended| call.began <= ended));
     calls

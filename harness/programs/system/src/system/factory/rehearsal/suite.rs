@@ -10,7 +10,7 @@ use stormglass_plan::problem::Problem;
 use stormglass_plan::secrets::checksum;
 
 use super::stage::Stage;
-use crate::system::clients::users::{Errand, errors_of};
+use crate::system::clients::users::{Errand, calls_of, errors_of};
 use crate::system::host::calls::Call;
 use crate::system::host::stack_state::Pass;
 
@@ -38,19 +38,14 @@ pub(super) fn rehearse(stage: &mut Stage<'_>, rehearsed: &mut Rehearsed) -> Resu
             .help("it must pass before faults can show anything"));
     }
     let member = stage.member.clone();
-    let is_own = |call: &&&Call| member.is_suite(call.caller);
-    let calls = stage.state().wiretap.calls_since(first.began);
-    let (sent, worked) = (
-        calls.iter().filter(is_own).count(),
-        calls.iter().filter(is_own).any(|it| it.error().is_none() && it.status() < Some(400)),
-    );
-    if sent == 0 {
+    let calls = calls_of(&first, stage.state(), &member);
+    if calls.is_empty() {
         return Err(problem(format!(
             "the suite `{name}` passes, but has sent no request to another service"
         ))
         .help("name a service whose command runs integration tests"));
     }
-    if !worked {
+    if calls.iter().all(|it| it.error().is_some() || it.status() >= Some(400)) {
         let text = format!(
             "the suite `{name}` passes, although each of its requests gets an error; let it assert something that works"
         );
