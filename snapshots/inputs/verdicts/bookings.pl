@@ -4,7 +4,7 @@ my ($bug) = @ARGV;
 my $log = $bug eq 'no-volume' ? '/bookings' : '/data/bookings';
 my $old = () = grep /\.$/, lines $log;
 my $forgotten = $bug =~ /^(number|total)$/ ? $old : 0;
-save '/data/starts', 1 if $bug eq 'seeds';
+save '/data/starts', 1 if $bug =~ /^(seeds|grows)$/;
 my $starts = () = lines '/data/starts';
 my (%is_cancelled, %reads, @recent);
 
@@ -23,7 +23,8 @@ serve {
         return 201;
     }
     return 200, '<!DOCTYPE html>' if $request =~ m{/api/|/no-such};
-    return 200, '[' . join(',', (1, 2) x $starts) . ']' if $request eq 'GET /rates' && $bug eq 'seeds';
+    return 200, '[' . join(',', ('"day","week"') x $starts) . ']' if $request eq 'GET /rates' && $bug eq 'seeds';
+    return 200, '[' . join(',', 1 .. 2 * $starts) . ']' if $request eq 'GET /rates' && $bug eq 'grows';
     return 200, $bug eq 'rates' && $old ? '[]' : '[1,2]' if $request eq 'GET /rates';
     @recent = grep { $_ > time - 5 } @recent;
     return 200, '{"uptime":' . (time - $^T) . ',"recent":' . @recent . ',"total":' . ($count - ($bug eq 'total' && $forgotten) + ($bug eq 'double' && $old)) . '}' if $request eq 'GET /bookings';
@@ -35,6 +36,6 @@ serve {
     my $price = $bug eq 'price' && $is_old ? 1200 : 12;
     my $is_stuck = $bug eq 'job' && $id == $old || $bug eq 'worker' && $id > 20 || $bug eq 'idle';
     my $status = !$reads{$id}++ && !$is_old || $is_stuck ? 'pending' : $bug eq 'reset' && $is_old ? 'cancelled' : $id % 7 ? 'confirmed' : 'failed';
-    my $cents = $bug eq 'cents' && $is_old ? 120000 : 1200;
+    my $cents = $bug eq 'cents' && $is_old ? 1200 + $id : 1200;
     return 200, qq({"id":$id,"number":$number,"note":"$note","price":$price,"cents":$cents,"status":"$status"});
 };

@@ -124,6 +124,7 @@ fn a_good_status_does_not_hide_damaged_data() {
         ("cancel", "--test tests", 1, "200 open"),
         ("price", "", 3, "`price` of something that `POST /bookings` has created"),
         ("cents", "", 3, "`cents` of something that `POST /bookings` has created"),
+        ("seeds", "", 3, "the list now repeats entries that it had once"),
         ("number", "", 3, "now repeats a number"),
         ("job", "", 3, "keeps its first value"),
         ("worker", "", 3, "keeps its first value"),
@@ -137,7 +138,7 @@ fn a_good_status_does_not_hide_damaged_data() {
         edit(&folder, "bookings.yaml", "correct]", &format!("{bug}]"));
         shows(&folder, format!("{line} {options}").trim_end(), code, phrase);
     }
-    edit(&folder, "bookings.yaml", "correct]", "seeds]");
+    edit(&folder, "bookings.yaml", "correct]", "grows]");
     edit(&folder, "edited.yaml", "    - { request: POST", "    # { request: POST");
     shows(&folder, line, 3, "has gone from 2 to 4, although users write nothing");
     edit(

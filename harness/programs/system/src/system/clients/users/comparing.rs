@@ -2,11 +2,12 @@
 
 use serde_json::Value;
 use stormglass_core::sorted::{SortedMap, SortedSet};
+use stormglass_core::time::{Duration, Time};
 
 use crate::system::output::text::excerpt;
 
 /// Longer answers are not compared.
-const LONGEST: usize = 64 << 10;
+pub(super) const LONGEST: usize = 64 << 10;
 /// A number counts as a counter if it has risen as one in this many answers.
 pub(super) const SAMPLES: usize = 3;
 /// A larger number may be a time.
@@ -14,6 +15,9 @@ const LARGEST_COUNT: u64 = 1_000_000_000;
 /// The states of things whose jobs have gone wrong, or are not done yet.
 const FAILED: [&str; 4] = ["fail", "error", "cancel", "abort"];
 const WAITING: [&str; 5] = ["pending", "queued", "enqueued", "waiting", "processing"];
+/// The words in the names of clocks that tick more slowly than each second.
+const CLOCKS: [&str; 5] = ["minute", "hour", "expire", "ttl", "remaining"];
+const LONGER_THAN_A_TICK: Duration = Duration::from_millis(1_200);
 const SECRETS: [&str; 4] = ["pass", "secret", "token", "key"];
 
 /// The values of a JSON text by their pointers. A list has its length at its own pointer, and that pointer is also in the second field.
@@ -23,6 +27,7 @@ pub(super) struct Fields(SortedMap<String, Value>, Vec<String>);
 /// A thing that users have created: the body of its request, the answer to that, its first read, and its read after the recovery.
 #[derive(Clone, Default)]
 pub(super) struct Versions {
+    pub(super) created: Time,
     pub(super) sent: Fields,
     pub(super) answered: Fields,
     pub(super) first: Fields,
@@ -49,10 +54,6 @@ impl Fields {
             }
             _ => _ = self.0.insert(pointer, value),
         }
-    }
-
-    pub(super) fn lengths(&self) -> impl Iterator<Item = (&String, u64)> {
-        self.counts().filter(|(pointer, _)| self.1.contains(pointer))
     }
 
     pub(super) fn counts(&self) -> impl Iterator<Item = (&String, u64)> {
@@ -172,7 +173,7 @@ pub(super) fn doubts(title: &str, things: &[&Versions]) -> Vec<String> {
         ),
         (changed, "no longer has the value that was written"),
         (
-            changed_code(things).or_else(|| scaled_number(things)).filter(|it| Some(*it) != changed),
+            changed_code(things).or_else(|| changed_number(things)).filter(|it| Some(*it) != changed),
             "has changed, although later things keep theirs",
         ),
         (repeated_number(things), "has counted at first, and now repeats a number"),
@@ -224,24 +225,23 @@ fn changed_code<'t>(things: &[&'t Versions]) -> Option<&'t String> {
     })
 }
 
-/// A number that has changed by one factor in the first things, and not in several later ones that have otherwise changed alike. A clock or a
-/// rank changes by different factors, and versions and attempts begin at 0 or 1.
-fn scaled_number<'t>(things: &[&'t Versions]) -> Option<&'t String> {
-    let moved = things.first()?.moved();
+/// A number that has changed in the first things, and not in several later ones that have otherwise changed alike. A clock or a rank
+/// changes in all but the newest, and versions and attempts begin at 0 or 1.
+fn changed_number<'t>(things: &[&'t Versions]) -> Option<&'t String> {
+    let (oldest, newest) = (things.first()?, things.last()?);
+    let moved = oldest.moved();
     moved.iter().copied().find(|pointer| {
-        let factor = |thing: &&Versions| {
-            let [first, last] =
-                [&thing.first, &thing.last].map(|it| it.0.get(*pointer).and_then(Value::as_f64));
-            let first = first.filter(|it| it.abs() > 1.0 && it.abs() < LARGEST_COUNT as f64)?;
-            Some(last? / first)
-        };
-        let is_near = |one: f64, other: f64| (one - other).abs() < 1e-9;
+        let first = oldest.first.0.get(*pointer).and_then(Value::as_f64).map_or(0.0, f64::abs);
+        let is_clock = CLOCKS.iter().any(|it| key(pointer).to_ascii_lowercase().contains(it));
         let rest = Vec::from_iter(moved.iter().copied().filter(|it| it != pointer));
-        let factors = Vec::from_iter(things.iter().filter_map(factor));
-        let scaled = factors.iter().take_while(|it| is_near(**it, factors[0]) && !is_near(**it, 1.0)).count();
-        scaled > 1
-            && factors[scaled..].iter().all(|it| is_near(*it, 1.0))
-            && things.iter().filter(|it| factor(it).is_some() && it.moved() == rest).count() >= SAMPLES
+        let read = things.iter().filter(|it| it.first.0.contains_key(*pointer) && !it.last.0.is_empty());
+        let later = Vec::from_iter(read.skip_while(|it| it.moved().contains(pointer)));
+        first > 1.0
+            && first < LARGEST_COUNT as f64
+            && !is_clock
+            && later.first().is_some_and(|it| newest.created >= it.created + LONGER_THAN_A_TICK)
+            && later.iter().all(|it| !it.moved().contains(pointer))
+            && later.iter().filter(|it| it.moved() == rest).count() >= SAMPLES
     })
 }
 
@@ -329,7 +329,7 @@ mod tests {
     fn versions(text: &str) -> Versions {
         let [sent, first, last, answered] = [0, 1, 2, 3]
             .map(|it| Fields::of(text.split('|').nth(it).unwrap_or("").replace('\'', "\"").as_bytes()));
-        Versions { sent, answered, first, last }
+        Versions { created: Time::ZERO, sent, answered, first, last }
     }
 
     fn judged(texts: &[&str]) -> (bool, Vec<String>) {
@@ -345,16 +345,22 @@ mod tests {
     }
 
     #[test]
-    fn a_number_must_not_be_scaled_in_the_first_things_alone() {
-        let is_doubt = |numbers: [(u32, u32); 5]| {
-            let texts = numbers.map(|(first, last)| format!("{{}}|{{'n':{first}}}|{{'n':{last}}}"));
-            !judged(&texts.each_ref().map(String::as_str)).1.is_empty()
+    fn a_number_must_not_change_in_the_first_things_alone() {
+        let is_doubt = |millis: u64, numbers: [(u32, u32); 5]| {
+            let thing = |((first, last), index): ((u32, u32), u64)| Versions {
+                created: Time::ZERO + Duration::from_millis(millis * index),
+                ..versions(&format!("{{}}|{{'n':{first}}}|{{'n':{last}}}"))
+            };
+            let things = Vec::from_iter(numbers.into_iter().zip(0..).map(thing));
+            changed_number(&Vec::from_iter(&things)).is_some()
         };
-        assert!(is_doubt([(20, 2_000), (30, 3_000), (40, 40), (50, 50), (70, 70)]));
-        assert!(is_doubt([(20, 0), (20, 0), (20, 20), (20, 20), (20, 20)]));
-        let time_left = [(60, 50), (60, 55), (60, 60), (60, 60), (60, 60)];
+        assert!(is_doubt(1_000, [(20, 2_000), (30, 3_000), (40, 40), (50, 50), (70, 70)]));
+        assert!(is_doubt(1_000, [(20, 25), (30, 27), (20, 20), (20, 20), (20, 20)]));
+        let seconds_left = [(60, 59), (60, 59), (60, 60), (60, 60), (60, 60)];
         let version = [(1, 2), (1, 2), (1, 1), (1, 1), (1, 1)];
-        assert!(!is_doubt(time_left) && !is_doubt(version) && !is_doubt([(20, 40); 5]));
+        let stock = [(9, 5), (8, 5), (7, 5), (6, 5), (5, 5)];
+        assert!(!is_doubt(400, seconds_left));
+        assert!(![version, stock, [(20, 40); 5]].into_iter().any(|it| is_doubt(1_000, it)));
     }
 
     #[test]

@@ -1,5 +1,6 @@
 //! What the requests of the users have created, and whether it is still there after the recovery.
 
+use stormglass_core::time::Time;
 use stormglass_explore::resilience::Loss;
 use stormglass_files::programs::UserRequest;
 use stormglass_files::programs::rehearsed::Visit;
@@ -47,7 +48,7 @@ impl Things {
         &mut self,
         (request, number): (&UserRequest, u64),
         (answer, read): (&[u8], UserRequest),
-        visit: &Visit,
+        (visit, created): (&Visit, Time),
     ) -> usize {
         // If it has the name of an earlier thing, a counter has begun again, and that thing is lost.
         if self.all.iter().any(|it| it.read.request != read.request) {
@@ -60,7 +61,7 @@ impl Things {
             read.request.split_once('?').is_some_and(|(_, query)| values.iter().any(|it| query.contains(it)));
         let echo = visit.echo.and_then(|index| values.into_iter().nth(index));
         let sent = Fields::of(filled(&request.body, number).as_bytes());
-        let versions = Versions { sent, answered: Fields::of(answer), ..Versions::default() };
+        let versions = Versions { created, sent, answered: Fields::of(answer), ..Versions::default() };
         self.all.push(Thing {
             read,
             echo,

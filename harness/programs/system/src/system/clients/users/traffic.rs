@@ -182,7 +182,7 @@ impl Traffic {
             }
             (Purpose::Confirm(_, number), Some(body)) if confirms(request, number, body) => {
                 let read = read_back(request, number, &[]).expect("it has been sent");
-                let thing = things.add((request, number), (&[], read), visit);
+                let thing = things.add((request, number), (&[], read), (visit, step.now));
                 self.seen[index].writes.acknowledged += 1;
                 self.note_read((index, thing), body);
             }
@@ -197,6 +197,7 @@ impl Traffic {
         seen.things.replaced.note_read(body);
         if has_one_place(&self.requests[index].1) {
             seen.tallies.observe(body, seen.writes);
+            seen.lists.observe(body, true);
         }
     }
 
@@ -209,17 +210,15 @@ impl Traffic {
         seen.writes.acknowledged += 1;
         match read_back(request, number, body) {
             Some(read) => {
-                let thing = seen.things.add((request, number), (body, read.clone()), visit);
+                let thing = seen.things.add((request, number), (body, read.clone()), (visit, step.now));
                 self.send(index, &read, Purpose::Then(index, thing), step);
             }
             None if request.then.is_some() => seen.things.add_nameless(),
             None if is_read(request) => {
                 seen.is_hollow =
                     visit.values.is_some_and(|usual| usual > 0 && count_values(body) * 2 <= usual);
-                match written {
-                    Some(written) => seen.tallies.observe(body, written),
-                    None => seen.lists.observe(body),
-                }
+                written.into_iter().for_each(|written| seen.tallies.observe(body, written));
+                seen.lists.observe(body, written.is_some());
             }
             None => {}
         }
