@@ -25,6 +25,7 @@ serve {
     return 200, '<!DOCTYPE html>' if $request =~ m{/api/|/no-such};
     return 200, '[' . join(',', ('"day","week"') x $starts) . ']' if $request eq 'GET /rates' && $bug eq 'seeds';
     return 200, '[' . join(',', 1 .. 2 * $starts) . ']' if $request eq 'GET /rates' && $bug eq 'grows';
+    return 200, $old ? '<h1>Service unavailable</h1>' : '<h1>Rates</h1>' if $request eq 'GET /rates' && $bug eq 'page';
     return 200, $bug eq 'rates' && $old ? '[]' : '[1,2]' if $request eq 'GET /rates';
     @recent = grep { $_ > time - 5 } @recent;
     return 200, '{"uptime":' . (time - $^T) . ',"recent":' . @recent . ',"total":' . ($count - ($bug eq 'total' && $forgotten) + ($bug eq 'double' && $old)) . '}' if $request eq 'GET /bookings';
@@ -35,7 +36,7 @@ serve {
     my $note = $bug eq 'note' && $is_old || $bug eq 'unstored' ? '' : 'window';
     my $price = $bug eq 'price' && $is_old ? 1200 : 12;
     my $is_stuck = $bug eq 'job' && $id == $old || $bug eq 'worker' && $id > 20 || $bug eq 'idle';
-    my $status = !$reads{$id}++ && !$is_old || $is_stuck ? 'pending' : $bug eq 'reset' && $is_old ? 'cancelled' : $id % 7 ? 'confirmed' : 'failed';
+    my $status = $bug eq 'failing' ? 'failed' : !$reads{$id}++ && !$is_old || $is_stuck ? 'pending' : $bug eq 'reset' && $is_old ? 'cancelled' : $id % 7 ? 'confirmed' : 'failed';
     my $cents = $bug eq 'cents' && $is_old ? 1200 + $id : 1200;
     return 200, qq({"id":$id,"number":$number,"note":"$note","price":$price,"cents":$cents,"status":"$status"});
 };

@@ -125,6 +125,8 @@ fn a_good_status_does_not_hide_damaged_data() {
         ("price", "", 3, "`price` of something that `POST /bookings` has created"),
         ("cents", "", 3, "`cents` of something that `POST /bookings` has created"),
         ("seeds", "", 3, "the list now repeats entries that it had once"),
+        ("page", "", 3, "\"unavailable\" has appeared, and stays"),
+        ("failing", "", 3, "reports a failure, and so do all the others"),
         ("number", "", 3, "now repeats a number"),
         ("job", "", 3, "keeps its first value"),
         ("worker", "", 3, "keeps its first value"),
@@ -228,6 +230,16 @@ fn a_doubt_is_undecided_until_the_project_settles_it() {
         accept(&folder, &format!("{file}.yaml"), &report);
         run(&folder, &format!("run edited.yaml {QUICK}"), 0);
     }
+    let with_key = r"POST /charges HTTP/1.1\r\nIdempotency-Key: $$_[1]\r\nX:";
+    edit(&folder, "charged-twice.yaml", "POST /charges", with_key);
+    shows(&folder, &format!("run edited.yaml {QUICK}"), 3, "so it may ignore the idempotency key");
+    edit(
+        &folder,
+        "edited.yaml",
+        r#"save "/data/charges", $$_[1];"#,
+        r#"save "/data/charges", $$_[1] unless $$seen{$$_[1]}++;"#,
+    );
+    run(&folder, &format!("run edited.yaml {QUICK}"), 0);
     edit(&folder, "all-401.yaml", "x-stormglass:", "x-stormglass:\n  checks: [-exercised]");
     shows(&folder, "run edited.yaml", 2, "x-stormglass.checks[0]");
     edit(&folder, "all-401.yaml", "x-stormglass:", "x-stormglass:\n  headers: { Authorization: Bearer abc }");

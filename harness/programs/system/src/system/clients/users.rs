@@ -3,6 +3,7 @@
 mod calm;
 mod causes;
 mod comparing;
+mod degrading;
 mod duplicates;
 mod findings;
 mod links;

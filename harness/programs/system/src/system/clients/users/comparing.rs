@@ -56,6 +56,10 @@ impl Fields {
         }
     }
 
+    pub(super) fn iter(&self) -> impl Iterator<Item = (&String, &Value)> {
+        self.0.iter()
+    }
+
     pub(super) fn counts(&self) -> impl Iterator<Item = (&String, u64)> {
         self.0
             .iter()
@@ -179,8 +183,9 @@ pub(super) fn doubts(title: &str, things: &[&Versions]) -> Vec<String> {
         (repeated_number(things), "has counted at first, and now repeats a number"),
         (
             stuck_field(things).map(|it| it.1),
-            "keeps its first value, although other things have left it; its job may be lost",
+            "keeps its first value, although other things have left it; either its job is lost, or the others have changed wrongly",
         ),
+        (failed_field(things), "reports a failure, and so do all the others"),
         (failing_field(things), "reports a failure for all things of one age, and for none of another"),
     ];
     let doubt = |(pointer, what): (Option<&String>, &str)| {
@@ -256,6 +261,15 @@ fn failing_field<'t>(things: &[&'t Versions]) -> Option<&'t String> {
         .0
         .keys()
         .find(|pointer| failed(first, pointer).abs_diff(failed(latest, pointer)) == SAMPLES)
+}
+
+/// A state that says of all things that they have failed, although their requests have not set it.
+fn failed_field<'t>(things: &[&'t Versions]) -> Option<&'t String> {
+    let first = things.first_chunk::<SAMPLES>()?[0];
+    let is_own = |it: &&String| {
+        ["status", "state"].contains(&key(it)) && first.sent.0.keys().all(|own| key(own) != key(it))
+    };
+    first.last.0.keys().filter(is_own).find(|pointer| things.iter().all(|it| it.says(pointer, &FAILED)))
 }
 
 /// A state that says of all things that they still wait.

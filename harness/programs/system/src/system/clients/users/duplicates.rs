@@ -18,6 +18,8 @@ use crate::system::host::stack_state::StackState;
 struct Effects {
     inserts: usize,
     other_writes: usize,
+    /// Whether it has synced a file or added to a value. Other writes may be conditional, and change nothing.
+    has_changed_data: bool,
 }
 
 pub(super) fn judge(state: &StackState, member: &Member, findings: &mut Findings) {
@@ -42,13 +44,15 @@ pub(super) fn judge(state: &StackState, member: &Member, findings: &mut Findings
             {
                 continue;
             }
-            _ if header(&first.request, "idempotency").is_some()
-                || id(first).is_some() && id(first) == id(second) =>
-            {
+            _ if id(first).is_some() && id(first) == id(second) => continue,
+            _ if header(&first.request, "idempotency").is_some() => {
+                if effects.is_some_and(|(one, other)| one == other && other.has_changed_data) {
+                    findings.undecided(check::ONCE, format!("when the answer is lost, `{caller}` sends `{name}` again, and `{callee}` writes both times, so it may ignore the idempotency key"));
+                }
                 continue;
             }
             Some((_, other)) if other.inserts + other.other_writes > 0 => {
-                findings.undecided(check::ONCE, format!("when the answer is lost, `{caller}` sends `{name}` again, and `{callee}` writes both times; send an `Idempotency-Key`"));
+                findings.undecided(check::ONCE, format!("when the answer is lost, `{caller}` sends `{name}` again, and `{callee}` writes both times; send an `Idempotency-Key`, and let `{callee}` remember it"));
                 continue;
             }
             _ => {
@@ -154,5 +158,6 @@ fn effects(call: &Call, calls: &[&Call], state: &StackState) -> Option<Effects> 
     };
     let inserts = own.iter().filter(|it| is_insert(it)).count();
     let syncs = state.syncs.iter().filter(|(at, host)| *host == call.callee && span.contains(at)).count();
-    Some(Effects { inserts, other_writes: own.len() - inserts + syncs.min(1) })
+    let has_changed_data = syncs > 0 || own.iter().any(|it| it.is_accumulating());
+    Some(Effects { inserts, other_writes: own.len() - inserts + syncs.min(1), has_changed_data })
 }

@@ -71,7 +71,7 @@ impl Lists {
 }
 
 /// Both values, if they have changed once and are then steady. A cell may have only one round of requests before its fault.
-fn only_change<T: Copy + PartialEq>(values: &[T]) -> Option<(T, T)> {
+pub(super) fn only_change<T: Copy + PartialEq>(values: &[T]) -> Option<(T, T)> {
     match Vec::from_iter(values.chunk_by(T::eq))[..] {
         [first, last] if last.len() >= SAMPLES => Some((first[0], last[0])),
         _ => None,

@@ -86,7 +86,11 @@ impl Tallies {
                 () if self.is_ahead(it) => "has jumped beyond them",
                 () => return None,
             };
-            let name = if pointer.is_empty() { "the length of the list".to_owned() } else { name(pointer) };
+            let name = if pointer.is_empty() {
+                "the number or the length of the list".to_owned()
+            } else {
+                name(pointer)
+            };
             Some(format!("{name} has followed the writes, and {what}"))
         })
     }

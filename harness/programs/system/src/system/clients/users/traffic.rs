@@ -8,6 +8,7 @@ use stormglass_explore::resilience::Loss;
 use stormglass_files::programs::{Entry, UserRequest};
 
 use super::HttpAnswer;
+use super::degrading::Degrading;
 use super::links::Fetch;
 use super::lists::Lists;
 use super::requests::{bytes, confirms, count_values, read_back, title, unique_values};
@@ -68,6 +69,7 @@ struct Seen {
     writes: Writes,
     tallies: Tallies,
     lists: Lists,
+    degrading: Degrading,
     /// Whether its last answer has lacked most of the values that it had in the rehearsal.
     is_hollow: bool,
 }
@@ -219,6 +221,7 @@ impl Traffic {
                     visit.values.is_some_and(|usual| usual > 0 && count_values(body) * 2 <= usual);
                 written.into_iter().for_each(|written| seen.tallies.observe(body, written));
                 seen.lists.observe(body, written.is_some());
+                seen.degrading.observe(body, written.is_some());
             }
             None => {}
         }
@@ -277,7 +280,8 @@ impl Traffic {
     /// The signs that writes are damaged, although they are still there. A total that changes without a fault is no such sign.
     pub(super) fn doubts(&self, is_calm: bool) -> Vec<String> {
         let of_request = |((_, request), seen): (&(Entry, UserRequest), &Seen)| {
-            let tally = seen.tallies.doubt().or_else(|| seen.lists.doubt()).filter(|_| !is_calm).map(|it| {
+            let tally = seen.tallies.doubt().or_else(|| seen.lists.doubt()).filter(|_| !is_calm);
+            let tally = tally.or_else(|| seen.degrading.doubt()).map(|it| {
                 format!(
                     "in the answers to `{}`, {it}",
                     title(request.then.as_ref().unwrap_or(&request.request))

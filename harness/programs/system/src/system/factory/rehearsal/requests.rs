@@ -143,6 +143,10 @@ pub(super) fn rehearse(
         rehearsal.stage.wait(PAUSE);
     }
     rounds.push(rehearsal.stage.now);
+    let has_writes = visits.iter().any(|it| !rehearsal.stage.stack().request(it).request.starts_with("GET "));
+    for visit in visits.iter_mut().filter(|it| !it.reads_back && has_writes) {
+        rehearsal.read_at_rest(visit);
+    }
     visits.iter_mut().filter(|it| it.reads_back).for_each(|it| rehearsal.learn_content(it));
 
     if let Some((Some(index), title, failure)) = failures.first().filter(|_| written.made_from.is_none()) {
@@ -341,6 +345,16 @@ impl Rehearsal<'_, '_> {
             return Err(Failure { text, is_of_server: false });
         }
         Ok(answer)
+    }
+
+    /// Sends a `GET` once more after the writes have ended, because a list of open jobs is rightly empty by then.
+    fn read_at_rest(&mut self, visit: &mut Visit) {
+        let request = self.stage.stack().request(visit);
+        if request.request.starts_with("GET ")
+            && let Ok(answer) = self.judged(&visit.entry, &request, 300)
+        {
+            visit.values = visit.values.min(Some(count_values(&answer.body)));
+        }
     }
 
     /// Reads the oldest thing that a request has created once more, because a worker may rightly change a new one.
