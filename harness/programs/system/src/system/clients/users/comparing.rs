@@ -16,7 +16,7 @@ const LARGEST_COUNT: u64 = 1_000_000_000;
 const FAILED: [&str; 4] = ["fail", "error", "cancel", "abort"];
 const WAITING: [&str; 5] = ["pending", "queued", "enqueued", "waiting", "processing"];
 /// The words in the names of clocks that tick more slowly than each second.
-const CLOCKS: [&str; 5] = ["minute", "hour", "expire", "ttl", "remaining"];
+const CLOCKS: [&str; 4] = ["minutes", "hours", "expires", "ttl"];
 const LONGER_THAN_A_TICK: Duration = Duration::from_millis(1_200);
 const SECRETS: [&str; 4] = ["pass", "secret", "token", "key"];
 
@@ -237,7 +237,7 @@ fn changed_number<'t>(things: &[&'t Versions]) -> Option<&'t String> {
     let moved = oldest.moved();
     moved.iter().copied().find(|pointer| {
         let first = oldest.first.0.get(*pointer).and_then(Value::as_f64).map_or(0.0, f64::abs);
-        let is_clock = CLOCKS.iter().any(|it| key(pointer).to_ascii_lowercase().contains(it));
+        let is_clock = has_word(pointer, &CLOCKS);
         let rest = Vec::from_iter(moved.iter().copied().filter(|it| it != pointer));
         let read = things.iter().filter(|it| it.first.0.contains_key(*pointer) && !it.last.0.is_empty());
         let later = Vec::from_iter(read.skip_while(|it| it.moved().contains(pointer)));
@@ -327,6 +327,14 @@ fn key(pointer: &str) -> &str {
     pointer.rsplit('/').next().unwrap_or_default()
 }
 
+/// Whether the name of a field has one of these as a whole word: `userId` has `id`, and `paid` does not.
+pub(super) fn has_word(pointer: &str, words: &[&str]) -> bool {
+    let parts = key(pointer).as_bytes().split(|it| !it.is_ascii_alphanumeric());
+    let mut own = parts
+        .flat_map(|it| it.chunk_by(|one, next| !(one.is_ascii_lowercase() && next.is_ascii_uppercase())));
+    own.any(|own| words.iter().any(|it| own.eq_ignore_ascii_case(it.as_bytes())))
+}
+
 pub(super) fn name(pointer: &str) -> String {
     if pointer.is_empty() {
         "its answer".to_owned()
@@ -370,6 +378,7 @@ mod tests {
         };
         assert!(is_doubt(1_000, [(20, 2_000), (30, 3_000), (40, 40), (50, 50), (70, 70)]));
         assert!(is_doubt(1_000, [(20, 25), (30, 27), (20, 20), (20, 20), (20, 20)]));
+        assert!(is_doubt(1_000, [(20, 0), (20, 0), (20, 20), (20, 20), (20, 20)]));
         let seconds_left = [(60, 59), (60, 59), (60, 60), (60, 60), (60, 60)];
         let version = [(1, 2), (1, 2), (1, 1), (1, 1), (1, 1)];
         let stock = [(9, 5), (8, 5), (7, 5), (6, 5), (5, 5)];

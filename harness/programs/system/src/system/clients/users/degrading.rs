@@ -3,7 +3,7 @@
 use serde_json::Value;
 use stormglass_core::sorted::SortedMap;
 
-use super::comparing::{Fields, LONGEST, name};
+use super::comparing::{Fields, LONGEST, has_word, name};
 use super::lists::only_change;
 
 /// The words of error pages and of answers that stand in for the real ones.
@@ -18,20 +18,23 @@ const DEGRADED: [&str; 9] = [
     "error",
     "went wrong",
 ];
-/// The parts of the names of numbers that describe a process, and so may change when it restarts.
-const OF_PROCESS: [&str; 14] = [
+/// The words in the names of numbers that describe a process, and so may change when it restarts.
+const OF_PROCESS: [&str; 17] = [
+    "id",
     "pid",
     "port",
     "term",
     "epoch",
     "generation",
-    "start",
+    "starts",
+    "restarts",
     "boot",
+    "boots",
     "uptime",
     "leader",
     "instance",
     "memory",
-    "connection",
+    "connections",
     "pool",
     "cache",
 ];
@@ -61,8 +64,7 @@ impl Degrading {
         .to_lowercase();
         DEGRADED.iter().zip(&mut self.words).for_each(|(word, seen)| seen.push(text.contains(word)));
         for (pointer, value) in fields.iter().filter(|_| !has_writes) {
-            let own = pointer.to_ascii_lowercase();
-            if !own.ends_with("id") && !OF_PROCESS.iter().any(|it| own.contains(it)) {
+            if !has_word(pointer, &OF_PROCESS) {
                 self.numbers.entry(pointer.clone()).or_default().extend(value.as_f64());
             }
         }
@@ -104,12 +106,15 @@ mod tests {
             ("{'source':'live'}", "{'source':'fallback'}"),
             ("{'stale':false}", "{'stale':true}"),
             ("{'price':300}", "{'price':30000}"),
+            ("{'paid':300}", "{'paid':0}"),
+            ("{'report':{'total':300}}", "{'report':{'total':0}}"),
             ("{'price':19.5}", "{'price':0}"),
         ] {
             assert!(is_doubt(first, last, last) && !is_doubt(first, last, first), "{last}");
         }
         for (first, last) in [
             ("{'rate':110}", "{'rate':112}"),
+            ("{'nodeId':2}", "{'nodeId':5}"),
             ("{'pid':7}", "{'pid':40}"),
             ("{'errors':0}", "{'errors':40}"),
             ("{'state':'unknown'}", "{'state':'up'}"),

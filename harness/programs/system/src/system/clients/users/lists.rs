@@ -3,10 +3,10 @@
 use serde_json::Value;
 use stormglass_core::sorted::SortedMap;
 
-use super::comparing::{LONGEST, SAMPLES, name};
+use super::comparing::{LONGEST, SAMPLES, has_word, name};
 
-/// The endings of the names of fields that differ between two copies of an entry.
-const GENERATED: [&str; 5] = ["id", "_at", "created", "updated", "time"];
+/// The words in the names of fields that differ between two copies of an entry.
+const GENERATED: [&str; 7] = ["id", "uuid", "at", "created", "updated", "time", "timestamp"];
 
 #[derive(Clone, Default)]
 pub(super) struct Lists(SortedMap<String, List>);
@@ -35,8 +35,7 @@ impl Lists {
             }
             Value::Array(mut entries) => {
                 for fields in entries.iter_mut().filter_map(Value::as_object_mut) {
-                    fields
-                        .retain(|key, _| !GENERATED.iter().any(|it| key.to_ascii_lowercase().ends_with(it)));
+                    fields.retain(|key, _| !has_word(key, &GENERATED));
                 }
                 let count = |entry: &Value| entries.iter().filter(|it| *it == entry).count();
                 let list = self.0.entry(pointer).or_insert_with(|| {
