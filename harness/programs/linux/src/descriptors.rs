@@ -228,7 +228,7 @@ pub(crate) fn release(os: &mut Os, id: FileId) {
     }
     if let Some(inode) = file.inode {
         if file.has_truncated && os.config.host.orders_replacements {
-            os.fs.write_back_now(inode);
+            os.fs.mark_rewritten(inode);
         }
         if !matches!(file.object, Object::Path) {
             os.fs.announce(

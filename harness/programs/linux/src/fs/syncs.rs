@@ -24,6 +24,8 @@ pub(super) struct Syncs {
     /// Syncs that have failed, until their callers have looked.
     failed: SortedSet<SyncId>,
     unsynced: BTreeSet<Ino>,
+    /// The files that were truncated, written and closed since the last commit of the journal.
+    rewritten: BTreeSet<Ino>,
     /// The attributes that syncs have made durable, until they are stored.
     synced: Vec<(Ino, Attributes)>,
     /// The files that programs can change through mappings.
@@ -117,11 +119,15 @@ impl FileSystem {
         self.disk_file(ino).map(|file| file.id).is_some_and(|id| self.disk.has_unsynced(id))
     }
 
-    /// Begins to write the data of a file, for which no program waits.
-    pub(crate) fn write_back_now(&mut self, ino: Ino) {
-        if self.is_unsynced(ino) {
-            self.begin_file_sync(ino, &Scope::DATA, false);
-        }
+    /// ext4 writes such a file when it is closed, but only the next commit of its journal points to the new blocks.
+    pub(crate) fn mark_rewritten(&mut self, ino: Ino) {
+        self.syncs.rewritten.insert(ino);
+    }
+
+    fn begin_rewritten_syncs(&mut self, is_awaited: bool) -> Vec<SyncId> {
+        let mut files = std::mem::take(&mut self.syncs.rewritten);
+        files.retain(|ino| self.syncs.unsynced.contains(ino));
+        files.into_iter().filter_map(|ino| self.begin_file_sync(ino, &Scope::DATA, is_awaited)).collect()
     }
 
     /// Begins the syncs that a program waits for when it syncs a file or folder.
@@ -131,7 +137,7 @@ impl FileSystem {
         let are_names_at_risk = *has_unsynced_names || running.values().any(|it| it.file.is_none());
         let with_names = *files_cover_names && are_names_at_risk && !self.inode(ino).is_folder();
         let names = with_names.then(|| self.begin_names_sync(true));
-        Ok([own].into_iter().chain(names).collect())
+        Ok([own].into_iter().chain(names).chain(self.begin_rewritten_syncs(true)).collect())
     }
 
     /// `None` if the file or folder is not on the disk, or gone.
@@ -256,6 +262,7 @@ impl FileSystem {
                 self.begin_file_sync(ino, &Scope::ALL, false);
             }
         }
+        self.begin_rewritten_syncs(false);
         if self.syncs.has_unsynced_names {
             self.begin_names_sync(false);
         }

@@ -188,6 +188,22 @@ fn only_the_sync_of_a_folder_that_has_changed_keeps_a_name() {
     }
 }
 
+/// The expected contents are those of a copy of a mounted ext4 of Linux 7.3, which was taken at these times.
+#[test]
+fn a_rewritten_file_is_durable_after_the_next_commit_of_ext4() {
+    for (then, at, content) in
+        [("true", "1s", "old"), ("true", "7s", "new"), ("echo x >g; sync g", "1s", "new")]
+    {
+        let scenario = format!(
+            "phases = {{ warm-up = '1s', chaos = '8s', idle = '0s', settle = '2s', finish = '1s' }}\n\
+                [program.db]\nnodes = 1\nfile-system = 'ext4'\n\
+                command = ['sh', '-c', 'if [ -e f ]; then cat f; else echo old >f; sync; echo new >f; {then}; fi; sleep 99']\n\
+                [[fault]]\nat = '{at}'\nlasts = '1s'\ninject.crash = {{ target = 'n1', unsynced = 'everything' }}"
+        );
+        assert_eq!(log(&run(&scenario)), [format!("n1 {content}")], "{then} {at}");
+    }
+}
+
 #[test]
 fn a_failed_setup_is_named() {
     let report = run("[program.db]\nnodes = 1\nsetup = [['false']]\ncommand = ['sleep', '99']");

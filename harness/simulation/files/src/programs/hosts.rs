@@ -18,7 +18,7 @@ pub enum FileSystem {
     #[default]
     Posix,
     /// The sync of a file also covers names. A file that replaces another one by a rename has its data first, and one that was truncated
-    /// and written again is written back when it is closed.
+    /// and written again is durable after the next sync of any file, or after 5 seconds.
     Ext4,
 }
 
