@@ -10,7 +10,7 @@ services:
     image: tiny-perl
     profiles: [test]
     volumes: ["./http.pl:/app/Http.pm:ro"]
-    command: [perl, -I/app, -MHttp, -e, '$$id = int rand 1e9; call "api", "POST /cancellations/$$id"; exit !!(call "api", "GET /cancellations/$$id")[1]']
+    command: [perl, -I/app, -MHttp, -e, '(call "api", "GET /bookings/0")[0] == 503 and die; $$id = int rand 1e9; call "api", "POST /cancellations/$$id"; exit !!(call "api", "GET /cancellations/$$id")[1]']
 volumes:
   data:
 x-stormglass:

@@ -41,6 +41,7 @@ fn the_reported_inputs_do_not_pass() {
         ("redis-cluster.yaml", 1, "`a` is killed"),
         ("-f base.yaml -f redirect-on-error.yaml", 1, "objectives"),
         ("-f base.yaml -f redirect-slash.yaml", 3, "`POST /notes` is only redirected"),
+        ("mocked-suite.yaml --test tests", 3, "no request of the users or the suite reaches `db`"),
     ] {
         let report =
             run(&folder, &format!("run {files} --set seeds=1 --set stack.tries=0 --no-shrink"), code);

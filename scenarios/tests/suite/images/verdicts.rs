@@ -58,7 +58,8 @@ fn harm_without_a_fault_is_a_violation() {
         ("daemon", "its program has gone into the background"),
         ("crashes", "no fault explains it"),
     ] {
-        shows(&folder, &format!("run {file}.yaml {QUICK}"), 1, phrase);
+        let report = shows(&folder, &format!("run {file}.yaml {QUICK}"), 1, phrase);
+        assert!(!report.contains("run more seeds"), "{report}");
     }
     for file in ["always-500", "loopback", "daemon"] {
         run(&folder, &format!("run {file}.yaml --seeds 1 --no-shrink"), 1);
@@ -244,6 +245,25 @@ fn a_doubt_is_undecided_until_the_project_settles_it() {
     shows(&folder, "run edited.yaml", 2, "x-stormglass.checks[0]");
     edit(&folder, "all-401.yaml", "x-stormglass:", "x-stormglass:\n  headers: { Authorization: Bearer abc }");
     shows(&folder, &format!("run edited.yaml {QUICK}"), 1, "`web` does not work again");
+    edit(
+        &folder,
+        "bookings.yaml",
+        "  api:\n",
+        "  idle: { image: tiny-perl, init: true, command: [perl, -e, sleep] }\n  api:\n    depends_on: [idle]\n",
+    );
+    shows(
+        &folder,
+        &format!("run edited.yaml --test tests {QUICK}"),
+        3,
+        "or the suite reaches a service behind",
+    );
+    edit(&folder, "bookings.yaml", "and die", "and warn");
+    shows(
+        &folder,
+        &format!("run edited.yaml --test tests {QUICK}"),
+        3,
+        "when all its connections are refused",
+    );
     edit(&folder, "always-500.yaml", "500, ", "404, ");
     shows(&folder, "run edited.yaml --seeds 1", 3, "each request of the users is refused");
     edit(&folder, "bookings.yaml", "GET /rates", "GET /api/rates");

@@ -60,7 +60,10 @@ pub(super) fn add_effects(claims: &mut Claims, scenario: &Scenario, tally: &Tall
         match nemesis.faults.as_ref().is_some_and(|kinds| !kinds.is_empty() && kinds.iter().all(is_spared)) {
             true => claim
                 .without_cases(Class::Undecided, "no fault happened, because the `budget` spared every node"),
-            false if has_script || is_calm => claim.without_cases(Class::Idle, "no fault happened"),
+            // More seeds would only find the same violation again.
+            false if has_script || is_calm || tally.violated > 0 => {
+                claim.without_cases(Class::Idle, "no fault happened")
+            }
             false => claim.without_cases(
                 Class::Undecided,
                 "no fault happened; run more seeds, or lengthen `phases.chaos`",

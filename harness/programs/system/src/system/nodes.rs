@@ -295,6 +295,9 @@ impl<S: HostSystem> Node<S> for ProgramNode {
         self.begin_step(cx);
         match message {
             _ if self.is_over(cx) => {}
+            Message::Packet(packet) if self.refuses(from, cx) => {
+                packet.refusal().into_iter().for_each(|it| cx.send(from, Message::Packet(it)));
+            }
             Message::Packet(packet) => {
                 self.service.incarnation.has_received = true;
                 self.note_packet(&packet, cx);

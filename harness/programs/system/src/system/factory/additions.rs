@@ -40,7 +40,9 @@ pub(super) fn add_users(
     let mut rehearsed = rehearsed.unwrap_or_default();
     // Test commands exercise a stack in the place of its users.
     rehearsed.untested.retain(|it| {
-        !has_commands || ![Sign::AllRefused, Sign::OnlyEntries, Sign::UnusedPort].contains(&it.sign)
+        !has_commands
+            || ![Sign::AllRefused, Sign::OnlyEntries, Sign::UnusedDatabase, Sign::UnusedPort]
+                .contains(&it.sign)
     });
     if !rehearsed.has_users() && has_started && !written.objectives.is_empty() {
         return Err(Problem::new(

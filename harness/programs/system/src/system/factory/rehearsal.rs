@@ -1,6 +1,7 @@
 //! Tries without faults what the users of a stack could do, at the end of its first start. Its results become a part of the plans.
 
 mod databases;
+mod reach;
 mod requests;
 mod stage;
 mod suite;
@@ -10,8 +11,7 @@ use std::collections::BTreeSet;
 use stormglass_core::finding::{Note, Sign};
 use stormglass_core::id::Address;
 use stormglass_core::time::{Duration, Time};
-use stormglass_files::programs::Entry;
-use stormglass_files::programs::rehearsed::{Rehearsed, Visit};
+use stormglass_files::programs::rehearsed::Rehearsed;
 use stormglass_plan::problem::Problem;
 
 use crate::system::host::calls::Call;
@@ -29,7 +29,7 @@ const INTERVALS: (Duration, Duration) = (Duration::from_millis(100), Duration::f
 /// `start` is the time that the services take to start.
 pub(super) fn rehearse(stage: &mut Stage<'_>, start: Duration) -> Result<Rehearsed, Problem> {
     check_objectives(stage)?;
-    let mut rehearsed = Rehearsed::default();
+    let (mut rehearsed, began) = (Rehearsed::default(), stage.now);
     // The suite comes first, because the writes of users could confuse it.
     rehearsed.suite = suite::rehearse(stage, &mut rehearsed)?;
     rehearsed.untested.extend(early_suites(stage));
@@ -37,12 +37,11 @@ pub(super) fn rehearse(stage: &mut Stage<'_>, start: Duration) -> Result<Rehears
     let rounds = requests::rehearse(stage, &servers, &mut rehearsed)?;
     rehearsed.callers = steady(stage, &rounds, |service, call| Some((service, call.port)));
     rehearsed.calls = steady(stage, &rounds, |service, call| Some((service, call.port, call.kind()?)));
-    if rehearsed.suite.is_none() {
-        rehearsed.untested.extend(idle_requests(stage, &rehearsed, rounds[0]));
-    }
+    rehearsed.untested.extend(reach::idle_services(stage, &rehearsed, began));
     let entries = stage.entries();
-    rehearsed.untested.extend(unused_entries(stage, &rehearsed));
+    rehearsed.untested.extend(reach::unused_entries(stage, &rehearsed));
     rehearsed.untested.extend(lacks(stage, &rehearsed));
+    rehearsed.untested.extend(rehearsed.suite.as_ref().and_then(|it| suite::try_without_services(stage, it)));
     let is_published = |service: &str, port| entries.iter().any(|it| it.to == service && it.port == port);
     let (has_requests, has_published) = (
         !rehearsed.requests.is_empty(),
@@ -99,31 +98,6 @@ fn early_suites(stage: &mut Stage<'_>) -> Vec<Note> {
     ended.map(note).collect()
 }
 
-/// The services with a published port that nothing uses or judges.
-fn unused_entries(stage: &mut Stage<'_>, rehearsed: &Rehearsed) -> Vec<Note> {
-    let (member, mut entries) = (stage.member.clone(), stage.entries());
-    entries.dedup_by(|one, other| one.to == other.to);
-    entries.retain(|entry| {
-        stage
-            .node(stage.nodes_of(&entry.to)[0])
-            .is_some_and(|it| it.is_running() && it.launch().health.is_none())
-    });
-    let calls = stage.state().wiretap.calls_since(Time::ZERO);
-    let is_used = |service: &str| {
-        rehearsed.requests.iter().any(|it| it.entry.to == service)
-            || rehearsed.databases.iter().any(|it| it.service == service)
-            || rehearsed.untested.iter().any(|it| it.subject == service)
-            || calls.iter().any(|it| it.caller.node().is_some() && member.service_of(it.callee) == service)
-    };
-    let note = |Entry { to, port, .. }: Entry| {
-        let text = format!(
-            "nothing uses the port {port} of `{to}`; add a request of plain HTTP with `to: {to}`, a suite that uses it, or a health check"
-        );
-        Sign::UnusedPort.note(to, text)
-    };
-    entries.into_iter().filter(|it| !is_used(&it.to)).map(note).collect()
-}
-
 /// What the services have lacked while they served requests. Their work may then have been left out without an error.
 fn lacks(stage: &mut Stage<'_>, rehearsed: &Rehearsed) -> Vec<Note> {
     let (member, mut lacks) = (stage.member.clone(), stage.state().lacks.clone());
@@ -157,36 +131,6 @@ fn lacks(stage: &mut Stage<'_>, rehearsed: &Rehearsed) -> Vec<Note> {
         }
     };
     lacks.iter().filter_map(note).collect()
-}
-
-/// Why the requests of the users, which began at this time, test nothing.
-fn idle_requests(stage: &mut Stage<'_>, rehearsed: &Rehearsed, since: Time) -> Option<Note> {
-    const REMEDY: &str =
-        "write real requests under `requests`, with a token under `headers` if they need one";
-    let (member, requests) = (stage.member.clone(), &rehearsed.requests);
-    let is_refused = |it: &Visit| !it.reads_back && it.usual.iter().any(|error| error.starts_with('4'));
-    if !requests.is_empty() && requests.iter().all(is_refused) {
-        return Some(
-            Sign::AllRefused.note("requests", format!("each request of the users is refused; {REMEDY}")),
-        );
-    }
-    let groups = &member.settings.groups;
-    let entries = groups.iter().filter(|group| requests.iter().any(|it| it.entry.to == group.name));
-    let mut needed = entries.flat_map(|it| &it.depends_on).map(|&(group, _)| groups[group].name);
-    let has_behind = needed.any(|name| {
-        requests.iter().all(|it| it.entry.to != name)
-            && stage.node(stage.nodes_of(name)[0]).is_some_and(ProgramNode::is_running)
-    });
-    let is_inner = |call: &&Call| {
-        member.group_of(call.caller).is_some()
-            && member.service_of(call.caller) != member.service_of(call.callee)
-    };
-    (has_behind && !stage.state().wiretap.calls_since(since).iter().any(is_inner)).then(|| {
-        Sign::OnlyEntries.note(
-            "requests",
-            format!("no request of the users reaches a service behind the published ports; {REMEDY}"),
-        )
-    })
 }
 
 /// The keys of the calls that services have made in each round of requests.

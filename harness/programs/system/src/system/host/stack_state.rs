@@ -68,6 +68,8 @@ pub(crate) struct Suite {
     pub(crate) wanted: Wanted,
     /// The last one may still run.
     pub(crate) passes: Vec<Pass>,
+    /// Whether all services refuse its connections.
+    pub(crate) is_refused: bool,
 }
 
 #[derive(Clone, Copy, Default, PartialEq, Eq)]

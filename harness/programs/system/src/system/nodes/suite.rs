@@ -1,5 +1,6 @@
 //! The container of a test suite. It runs only when the users of the stack want it to, and its exit is a result and no failure.
 
+use stormglass_core::id::Address;
 use stormglass_core::time::Duration;
 use stormglass_linux::Exit;
 
@@ -18,6 +19,11 @@ impl ProgramNode {
 
     pub(crate) fn is_suite(&self) -> bool {
         self.member.is_suite(self.member.address)
+    }
+
+    /// Whether this host is the suite, and the rehearsal is trying whether it notices that nothing works.
+    pub(super) fn refuses(&self, host: Address, cx: &mut Cx<'_>) -> bool {
+        self.member.is_suite(host) && ClusterState::stack(cx).suite.is_refused
     }
 
     /// Whether it must not start now. The set-up does not wait for it.

@@ -1,8 +1,8 @@
-//! Runs the test suite twice without faults.
+//! Runs the test suite twice without faults, and once without its services.
 
 use std::collections::BTreeSet;
 
-use stormglass_core::finding::Sign;
+use stormglass_core::finding::{Note, Sign};
 use stormglass_core::time::Duration;
 use stormglass_files::programs::rehearsed::{Rehearsed, Suite};
 use stormglass_linux::Exit;
@@ -16,6 +16,8 @@ use crate::system::host::stack_state::Pass;
 
 /// The most virtual time that one pass may take.
 const LONGEST: Duration = Duration::from_secs(900);
+/// How much longer it may take when it retries its requests.
+const RETRIES: Duration = Duration::from_secs(30);
 const STEP: Duration = Duration::from_millis(100);
 
 /// # Errors
@@ -23,7 +25,8 @@ const STEP: Duration = Duration::from_millis(100);
 pub(super) fn rehearse(stage: &mut Stage<'_>, rehearsed: &mut Rehearsed) -> Result<Option<Suite>, Problem> {
     let Some(name) = stage.stack().written.test.clone() else { return Ok(None) };
     let problem = |text: String| Problem::new("params.stack.test", text);
-    let first = run(stage).map_err(|why| problem(format!("without any fault, the suite `{name}` {why}")))?;
+    let first =
+        run(stage, LONGEST).map_err(|why| problem(format!("without any fault, the suite `{name}` {why}")))?;
     if !first.has_passed() {
         let how = first
             .exit
@@ -51,7 +54,7 @@ pub(super) fn rehearse(stage: &mut Stage<'_>, rehearsed: &mut Rehearsed) -> Resu
         );
         rehearsed.untested.push(Sign::AllRefused.note(&name, text));
     }
-    let second = run(stage).ok();
+    let second = run(stage, LONGEST).ok();
     let errors = [&first].into_iter().chain(&second).flat_map(|pass| {
         Vec::from_iter(errors_of(pass, stage.state(), &member).into_iter().filter_map(Call::error_class))
     });
@@ -93,8 +96,20 @@ pub(super) fn rehearse(stage: &mut Stage<'_>, rehearsed: &mut Rehearsed) -> Resu
     }))
 }
 
-fn run(stage: &mut Stage<'_>) -> Result<Pass, String> {
-    let (index, deadline) = (stage.state().suite.passes.len(), stage.now + LONGEST);
+/// A suite that passes although no service answers it cannot fail. The stack is of no further use afterwards.
+pub(super) fn try_without_services(stage: &mut Stage<'_>, suite: &Suite) -> Option<Note> {
+    let (name, first) = (stage.stack().written.test.clone()?, stage.state().suite.passes.first()?.clone());
+    stage.state().suite.is_refused = true;
+    let pass = run(stage, suite.lasts * 2 + RETRIES).ok()?;
+    let runs_all = pass.tests.len() >= first.tests.len() && pass.printed_skips() <= first.printed_skips();
+    let text = format!(
+        "the suite `{name}` also passes when all its connections are refused, so it cannot show a failure; let its errors fail its tests"
+    );
+    (pass.has_passed() && runs_all).then(|| Sign::BlindSuite.note(name, text))
+}
+
+fn run(stage: &mut Stage<'_>, longest: Duration) -> Result<Pass, String> {
+    let (index, deadline) = (stage.state().suite.passes.len(), stage.now + longest);
     stage.send(Errand::RunSuite);
     loop {
         let pass = stage.state().suite.passes.get(index).cloned();
@@ -104,7 +119,7 @@ fn run(stage: &mut Stage<'_>) -> Result<Pass, String> {
             (pass, _) if stage.now >= deadline => {
                 let last =
                     pass.and_then(|it| it.output.last().cloned()).map(|it| format!("; its last line: {it}"));
-                return Err(format!("has not ended after {LONGEST}{}", last.unwrap_or_default()));
+                return Err(format!("has not ended after {longest}{}", last.unwrap_or_default()));
             }
             _ => stage.wait(STEP),
         }
