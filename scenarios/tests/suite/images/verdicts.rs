@@ -71,6 +71,7 @@ fn harm_without_a_fault_is_a_violation() {
 fn harm_that_outlasts_the_recovery_is_a_violation() {
     let folder = stacks();
     run(&folder, "run correct.yaml", 0);
+    run(&folder, &format!("run idle-ping.yaml {QUICK}"), 0);
     for (file, phrase) in [
         ("lost-writes", "writes-kept: acknowledged writes of `POST /items` are lost"),
         ("error-for-ever", "`GET /` still gets 200 with an error at the end"),

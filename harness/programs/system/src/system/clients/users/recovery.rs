@@ -24,6 +24,8 @@ use crate::system::workloads::stack::Recover;
 const STABLE: Duration = Duration::from_secs(3);
 /// Users who still get errors after this time send a quarter as many requests.
 const DISCOURAGED: Duration = Duration::from_secs(20);
+/// Some services ping their peers only when they are idle, as they were between the rounds of the rehearsal. So users who miss a call rest this long.
+const REST: Duration = Duration::from_secs(2);
 /// The longest timeout that is a common default is five minutes.
 const LONGEST_WAIT: Duration = Duration::from_secs(330);
 /// The evidence is about this last part of the wait.
@@ -38,6 +40,8 @@ pub(super) struct Recovery {
     /// When the fault has ended. A replacement does so when its last container has started.
     calm: Time,
     is_discouraged: bool,
+    /// When the users have last begun to rest.
+    rested: Time,
     has_recovered: bool,
     phase: Phase,
 }
@@ -76,7 +80,16 @@ enum Trouble<'t> {
 impl Recovery {
     pub(super) fn new(settings: Recover, began: Time, state: &StackState) -> Recovery {
         let (is_held, phase) = (state.suite.wanted == Wanted::Held, Phase::Returning);
-        Recovery { settings, is_held, began, calm: began, is_discouraged: false, has_recovered: true, phase }
+        Recovery {
+            settings,
+            is_held,
+            began,
+            calm: began,
+            rested: began,
+            is_discouraged: false,
+            has_recovered: true,
+            phase,
+        }
     }
 
     /// Returns whether all is judged.
@@ -182,6 +195,12 @@ impl Recovery {
             return stranded.is_none();
         };
         self.discourage(traffic, step);
+        if matches!(trouble, Trouble::Silence(..) | Trouble::Idleness(..))
+            && step.now >= self.rested + REST * 5
+        {
+            self.rested = step.now;
+            traffic.pace = traffic.pace.map(|(every, due)| (every, due + REST));
+        }
         if waited < step.rehearsed.patience + traffic.round() * 2 || stranded.is_some() {
             return false;
         }
