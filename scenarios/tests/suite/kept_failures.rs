@@ -10,8 +10,9 @@ use crate::installed::{read, run};
 
 pub(crate) const PLANS: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/../snapshots/servers");
 /// These plans are of an older model, and their exact runs now pass. Further runs must find them, or leave them undecided.
-const OUTDATED: [&str; 5] = [
+const OUTDATED: [&str; 6] = [
     "nats/reported-3299",
+    "nats/reported-7564",
     "zookeeper/known-failed-sync",
     "zookeeper/reported-2099",
     "zookeeper/reported-4394",
