@@ -62,7 +62,7 @@ pub(super) fn add_effects(claims: &mut Claims, scenario: &Scenario, tally: &Tall
                 .without_cases(Class::Undecided, "no fault happened, because the `budget` spared every node"),
             // More seeds would only find the same violation again.
             false if has_script || is_calm || tally.violated > 0 => {
-                claim.without_cases(Class::Idle, "no fault happened")
+                claim.without_cases(Class::Idle, "no fault happened");
             }
             false => claim.without_cases(
                 Class::Undecided,
