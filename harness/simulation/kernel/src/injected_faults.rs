@@ -102,7 +102,23 @@ impl InjectedFaults {
 
     /// When the last fault ended; `None` while one is active.
     pub(crate) fn calm_since(&self) -> Option<Time> {
-        self.injected.iter().rev().try_fold(Time::ZERO, |last, injected| Some(last.max(injected.until?)))
+        self.injected
+            .iter()
+            .rev()
+            .try_fold(Time::ZERO, |last, it| Some(last.max(it.until?).max(it.last_sync)))
+    }
+
+    /// When the last sync ends that a fault has slowed down.
+    pub(crate) fn last_sync(&self) -> Time {
+        self.injected.iter().map(|it| it.last_sync).max().unwrap_or(Time::ZERO)
+    }
+
+    /// A fault has slowed down a sync, which ends at this time.
+    pub(crate) fn note_slow_sync(&mut self, fault: usize, ends: Time) {
+        let position = self.position(fault);
+        let injected = &mut self.injected[position];
+        injected.effect.syncs += 1;
+        injected.last_sync = injected.last_sync.max(ends);
     }
 
     pub(crate) fn add_counts(&self, counts: &mut Counts) {
@@ -133,6 +149,7 @@ impl InjectedFaults {
             id,
             on: on.to_vec(),
             effect: Effect::default(),
+            last_sync: Time::ZERO,
         });
     }
 

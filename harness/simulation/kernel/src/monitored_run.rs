@@ -194,13 +194,14 @@ impl<S: System> MonitoredRun<S> {
             return true;
         }
         let limit = limit.min(self.end_time());
-        if let Some(by) = self.recovers_by.filter(|&by| by <= limit) {
+        while let Some(by) = self.recovers_by.filter(|&by| by <= limit) {
             if self.process_events(by, verdicts) {
                 return true;
             }
-            if !self.stopped {
-                self.check_recovery(by);
+            if self.stopped {
+                break;
             }
+            self.check_recovery(by);
         }
         self.process_events(limit, verdicts)
     }
@@ -278,10 +279,14 @@ impl<S: System> MonitoredRun<S> {
         self.recovers_by
     }
 
-    /// Records the state of the nodes at the time `by`, when the system must have recovered.
+    /// Records the state of the nodes at the time `by`, when the system must have recovered. A slow sync that has outlasted the faults
+    /// postpones that.
     pub(crate) fn check_recovery(&mut self, by: Time) {
-        self.recovery = Some(self.world.recovery(by));
-        self.recovers_by = None;
+        let after_syncs = self.world.last_slow_sync() + self.within.unwrap_or_default();
+        self.recovers_by = Some(after_syncs.min(self.end_time())).filter(|&later| later > by);
+        if self.recovers_by.is_none() {
+            self.recovery = Some(self.world.recovery(by));
+        }
     }
 }
 

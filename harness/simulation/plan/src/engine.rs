@@ -239,4 +239,6 @@ pub struct InjectedFault {
     pub on: Vec<usize>,
     /// Its effect.
     pub effect: Effect,
+    /// When the last sync ends that it has slowed down. The system has no time to recover before that, even if the fault has ended.
+    pub last_sync: Time,
 }

@@ -123,7 +123,7 @@ fn after_the_promised_time(
             RECOVERS.name,
             format!(
                 "all faults ended at {}, and {} {} invoked more than {} later did not complete ok",
-                plan.timeline.heal,
+                Time::ZERO + recovery.by.since(Time::ZERO + recovery.within),
                 late.len(),
                 if late.len() == 1 { "operation" } else { "operations" },
                 recovery.within

@@ -4,7 +4,11 @@ use std::path::Path;
 use std::process::Command;
 
 use stormglass::async_nodes::Journal;
-use stormglass::plan::scenario::Scenario;
+use stormglass::plan::builder::FaultTime;
+use stormglass::plan::fault::{SlowDisk, Target};
+use stormglass::plan::latency::Latency;
+use stormglass::plan::nemesis::Profile;
+use stormglass::plan::scenario::{Phases, Scenario, TimedFault};
 use stormglass::prelude::*;
 
 use crate::{Context, Sim, add_one, assert_contains, failure};
@@ -162,4 +166,40 @@ fn a_kept_failure_whose_plan_ends_before_a_longer_promise_still_fails() {
     assert_contains(&run(&[("DYING", "1"), ("PATIENT", "1")]), &["VIOLATED", "Its bug is not fixed"]);
     let mended = run(&[]);
     assert!(mended.contains("1 passed") && !mended.contains("warning"), "{mended}");
+}
+
+/// The server syncs once for each request. After a slow sync it needs this many seconds, and it has promised one.
+fn after_a_slow_sync(fault: FaultTime, needs: u64) -> Sim {
+    let mut sim = Sim::new();
+    let server = sim.node(async move |cx| {
+        let (mut journal, _) = Journal::open(&cx, "requests").await.unwrap();
+        loop {
+            let ((sender, round), began) = (cx.recv().await, cx.elapsed());
+            journal.append([1]).await;
+            if cx.elapsed() - began > Duration::from_secs(1) {
+                cx.sleep(Duration::from_secs(needs)).await;
+            }
+            cx.reply(sender, round);
+        }
+    });
+    add_impatient_client(&mut sim, server, 200);
+    sim.require_answers();
+    sim.recovers_within(Duration::from_secs(1));
+    sim.faults(Profile::Calm);
+    let slow = SlowDisk { target: Target::All, sync: Latency::Constant(Duration::from_secs(4)) };
+    let fault = fault.inject(slow);
+    sim.scenario(move |it| {
+        let phases = Phases { finish: Duration::from_secs(12), ..it.phases };
+        Scenario { nemesis: None, phases, ..it }.seeds(4).fault(fault)
+    });
+    sim
+}
+
+#[test]
+fn the_time_to_recover_begins_when_the_last_slow_sync_has_ended() {
+    let early = || TimedFault::at(Duration::from_secs(2)).lasts(Duration::from_secs(1));
+    let to_the_end = || TimedFault::at(Duration::from_secs(2));
+    after_a_slow_sync(early(), 0).run();
+    after_a_slow_sync(to_the_end(), 0).run();
+    assert_contains(&failure(after_a_slow_sync(to_the_end(), 60)), &["VIOLATED"]);
 }

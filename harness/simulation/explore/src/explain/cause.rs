@@ -285,7 +285,15 @@ mod tests {
         let plan = stormglass_plan::plan::<KvOp>(&scenario, Seed(0)).unwrap();
         let at = plan.faults[0].at;
         let (on, id) = (on.to_vec(), CausalId::from_u64(1));
-        let injected = InjectedFault { fault: 0, at, until: None, id, on, effect: Effect::default() };
+        let injected = InjectedFault {
+            fault: 0,
+            at,
+            until: None,
+            id,
+            on,
+            effect: Effect::default(),
+            last_sync: Time::ZERO,
+        };
         connected(&plan, &[injected], downs, at)
     }
 

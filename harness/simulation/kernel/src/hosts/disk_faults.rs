@@ -2,7 +2,7 @@
 
 use stormglass_core::disk::{Disk, DiskError, SyncFate, SyncId};
 use stormglass_core::random::{CausalId, Draws, Purpose, Ratio};
-use stormglass_core::time::Duration;
+use stormglass_core::time::{Duration, Time};
 use stormglass_plan::fault::{FailSync, FailSyncOnce, Fault, LyingSync, ReorderSyncs, SlowDisk};
 use stormglass_plan::latency::Latency;
 use stormglass_plan::plan::PlannedFault;
@@ -78,25 +78,31 @@ impl DiskFaults {
         self.stalled.clear();
     }
 
-    /// How long a new sync takes. Without faults it takes the time `normal`.
-    pub(crate) fn sync_delay(&self, id: CausalId, normal: &Latency, faults: &mut InjectedFaults) -> Duration {
+    /// When a sync ends that begins now. Without faults it takes the time `normal`.
+    pub(crate) fn sync_end(
+        &self,
+        id: CausalId,
+        now: Time,
+        normal: &Latency,
+        faults: &mut InjectedFaults,
+    ) -> Time {
         let slow = self.active.iter().rev().find_map(|active| match &active.kind {
             SyncFault::Slow(latency) => Some((active.fault, latency)),
             _ => None,
         });
-        if let Some((fault, _)) = slow {
-            faults.effect(fault).syncs += 1;
-        }
         let latency = slow.map_or(normal, |(_, latency)| latency);
-        let mut delay = latency.sample(&mut Draws::new(id, Purpose::Disk));
+        let mut ends = now + latency.sample(&mut Draws::new(id, Purpose::Disk));
+        if let Some((fault, _)) = slow {
+            faults.note_slow_sync(fault, ends);
+        }
         for active in &self.active {
             if let SyncFault::Reorder(within) = active.kind {
                 let mut draws = Draws::new(id.child(active.id), Purpose::Disk);
-                delay += Duration::from_nanos(draws.below(within.as_nanos() + 1));
-                faults.effect(active.fault).syncs += 1;
+                ends += Duration::from_nanos(draws.below(within.as_nanos() + 1));
+                faults.note_slow_sync(active.fault, ends);
             }
         }
-        delay
+        ends
     }
 
     /// Ends a sync that is due. `None` if a fault stalls it, or if a crash has aborted it. A sync that fails writes whole pages of

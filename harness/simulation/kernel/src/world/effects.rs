@@ -187,12 +187,10 @@ impl<S: System> World<S> {
             Effect::Write { .. } => {}
             Effect::Sync { sync } => {
                 let (_, disk_faults) = self.hosts.disk_and_faults(host);
-                let delay = disk_faults.sync_delay(
-                    id,
-                    &self.plan.conditions_at(self.schedule.now()).1.sync,
-                    &mut self.faults,
-                );
-                self.schedule.push_control(self.now() + delay, id, ControlEvent::EndSync { host, sync });
+                let now = self.schedule.now();
+                let ends =
+                    disk_faults.sync_end(id, now, &self.plan.conditions_at(now).1.sync, &mut self.faults);
+                self.schedule.push_control(ends, id, ControlEvent::EndSync { host, sync });
             }
             Effect::Emit(event) => self.emit(step, event),
             Effect::Complete(outcome) => self.complete_operation(step, id, outcome),

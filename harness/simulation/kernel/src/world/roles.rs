@@ -63,11 +63,16 @@ impl<S: System> World<S> {
         }
     }
 
+    /// When the last sync ends that a fault has slowed down.
+    pub(crate) fn last_slow_sync(&self) -> Time {
+        self.faults.last_sync()
+    }
+
     /// The state of the nodes at the time `by`, when the system should have recovered.
     pub(crate) fn recovery(&self, by: Time) -> Recovery {
         let mut recovery = Recovery {
             by,
-            within: by.since(self.plan.timeline.heal),
+            within: by.since(self.plan.timeline.heal.max(self.faults.last_sync()).min(by)),
             awaited: Vec::new(),
             stopped: Vec::new(),
             gave_up: Vec::new(),

@@ -48,7 +48,7 @@ impl<'r> Silences<'r> {
             run.injected_faults.iter().filter(|fault| !fault.on.is_empty() || fault.effect.dropped > 0)
         {
             calm.extend((since < fault.at).then_some(since..fault.at));
-            (since, has_faults) = (since.max(fault.until.unwrap_or(end)), true);
+            (since, has_faults) = (since.max(fault.until.unwrap_or(end)).max(fault.last_sync.min(end)), true);
         }
         calm.push(since..end);
         let [requests, not_owed] = owed(due_operations(plan, outline, end), outline);

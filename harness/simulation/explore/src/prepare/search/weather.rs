@@ -11,9 +11,6 @@ use super::fork::{Fork, received};
 use super::ground::Ground;
 use super::theme::Theme;
 
-/// As in a storm. A sync outlasts its fault, and a much slower one would use up the time that a system has to recover.
-const SLOWEST_SYNC: Duration = Duration::from_millis(750);
-
 impl Fork {
     /// Continues most of the weather of the parent, and may add to it.
     pub(super) fn add_weather(
@@ -34,7 +31,7 @@ impl Fork {
                 .pick(&[Target::All, Target::All, Target::Minority, Target::Majority])
                 .cloned()
                 .unwrap_or(Target::All);
-            let max = log_uniform_span(draws, long / 16, long).min(SLOWEST_SYNC);
+            let max = log_uniform_span(draws, long / 16, long);
             weather.retain(|it| !matches!(it, Fault::SlowDisk(_)));
             weather.push(SlowDisk { target, sync: Latency::Uniform { min: max / 4, max } }.into());
         }
