@@ -2,12 +2,33 @@
 
 use std::process::ExitCode;
 
+use mimalloc::MiMalloc;
 use stormglass::{App, Library};
 use stormglass_scenarios::{library, registry};
 
-/// Every run of a sweep allocates and frees the same amount of memory. This allocator is fast at that.
-#[global_allocator]
-static ALLOCATOR: mimalloc::MiMalloc = mimalloc::MiMalloc;
+// Every run of a sweep allocates and frees the same amount of memory. This allocator is fast at that.
+cfg_select! {
+    all(target_os = "linux", target_arch = "x86_64") => {
+        use stormglass::programs::{Shareable, prepare_visits, run_main};
+
+        prepare_visits!();
+
+        #[global_allocator]
+        static ALLOCATOR: Shareable<MiMalloc> = Shareable(MiMalloc);
+
+        fn main() -> ExitCode {
+            run_main(command)
+        }
+    }
+    _ => {
+        #[global_allocator]
+        static ALLOCATOR: MiMalloc = MiMalloc;
+
+        fn main() -> ExitCode {
+            command()
+        }
+    }
+}
 
 /// The files of the shipped scenarios and alerting rules.
 const SHIPPED: &[(&str, &str)] = include!(concat!(env!("OUT_DIR"), "/shipped.rs"));
@@ -34,7 +55,7 @@ const FAMILIES: &[(&str, &[&str])] = &[
     ("recovery", &["backup", "checkpoint", "object-store", "raft-on-volume"]),
 ];
 
-fn main() -> ExitCode {
+fn command() -> ExitCode {
     // By default it keeps freed memory for a second, which adds a third to the peak of a long run.
     mimalloc::option_set(mimalloc::sys::mi_option_purge_delay, 10);
     // Cargo's variables describe another package if that package's tests start the installed command.

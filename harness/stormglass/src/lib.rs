@@ -77,6 +77,8 @@ pub mod kit {
 #[cfg(feature = "programs")]
 pub mod programs {
     pub use stormglass_programs::subject;
+    #[cfg(all(target_os = "linux", target_arch = "x86_64"))]
+    pub use stormglass_programs::visit::{Shareable, prepare_visits, run_main};
 }
 
 /// What a [`SystemUnderTest`] is told about its promises, and what its closures get.

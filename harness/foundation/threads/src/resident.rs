@@ -1,8 +1,9 @@
 //! A thread that outlives the work that it does, so that what one piece of work leaves in its thread-local storage serves the next.
 
+use std::io;
 use std::panic::{AssertUnwindSafe, catch_unwind, resume_unwind};
 use std::sync::mpsc::{self, Receiver, Sender};
-use std::thread::{self, Builder, JoinHandle};
+use std::thread::{self, JoinHandle};
 
 type Work<'w> = &'w mut (dyn FnMut() + Send);
 
@@ -19,13 +20,16 @@ impl Resident {
     /// # Panics
     /// If the system cannot start a thread.
     #[must_use]
-    pub fn start<T: 'static>(builder: Builder, prepare: fn() -> T) -> Resident {
+    pub fn start<T: 'static>(
+        spawn: &dyn Fn(Box<dyn FnOnce() + Send>) -> io::Result<JoinHandle<()>>,
+        prepare: fn() -> T,
+    ) -> Resident {
         let ((orders, received), (done, results)) = (mpsc::channel::<Work<'static>>(), mpsc::channel());
         let serve = move || {
             let _held = prepare();
             received.into_iter().for_each(|work| _ = done.send(catch_unwind(AssertUnwindSafe(work))));
         };
-        let thread = builder.spawn(serve).expect("the system can start one thread per core");
+        let thread = spawn(Box::new(serve)).expect("the system can start one thread per core");
         Resident { orders: Some(orders), results, thread: Some(thread) }
     }
 

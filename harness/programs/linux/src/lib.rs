@@ -74,3 +74,4 @@ pub use stormglass_tracer::arch::{CHANNEL, asker};
 pub use stormglass_tracer::arch::{
     GDB_DESCRIPTION, GDB_INSTRUCTION_POINTER, messenger, real_processor, sdk_library,
 };
+pub use stormglass_tracer::visit;

@@ -62,7 +62,8 @@ impl Machine {
     /// The same, while it borrows the files of shared volumes.
     #[doc(hidden)]
     pub fn boot_with(config: Config, host: &mut Host<'_>, shared: SharedFiles) -> Result<Machine, Failure> {
-        let tracer = Rc::new(Tracer::new()?);
+        let mut tracer = Tracer::new()?;
+        tracer.allows_visits = !config.host.is_audited;
         let fs = FileSystem::boot(&config, host.disk, host.wall.as_nanos() as Nanos, shared)?;
         let elapsed = host.elapsed.as_nanos() as Nanos;
         // Some programs subtract from the monotonic clock, or take 0 for "never". A host has run for a while before its first boot here.
@@ -73,7 +74,7 @@ impl Machine {
         };
         let mut os = Os {
             tasks: Tasks::default(),
-            tracer,
+            tracer: Rc::new(tracer),
             clock: Clock {
                 now: elapsed,
                 wall_offset: host.wall.as_nanos() as Nanos - elapsed,

@@ -145,7 +145,7 @@ impl Scheduler {
         closures::prepare(os, id)?;
         let usual = (os.clock.read(Base::Monotonic), os.clock.wall_offset - os.clock.uptime_offset);
         let (monotonic, wall_offset) = closures::set_up::clocks(os).unwrap_or(usual);
-        os.tracer.clock().set(monotonic, wall_offset);
+        os.tasks.thread(id).real.set_clock(&os.tracer, monotonic, wall_offset);
 
         let stop = run_to_stop(os, id, &mut self.busy)?;
         let cost = os.tracer.clock().spent() + CALL;

@@ -29,6 +29,8 @@ mod requirement;
 #[doc(hidden)]
 pub use ending::{Ending, Surroundings};
 pub use requirement::Requirement;
+#[cfg(all(target_os = "linux", target_arch = "x86_64"))]
+pub use stormglass_linux::visit;
 #[doc(hidden)]
 #[cfg(feature = "images")]
 pub use system::cache;

@@ -10,7 +10,11 @@ mod messengers;
 mod places;
 mod processor;
 mod registers;
+mod rewriting;
 mod signal_frame;
+#[allow(unsafe_code, reason = "only assembly can move a flow of control")]
+mod switch;
+mod vectors;
 
 pub(crate) use child::run_in_child;
 pub(crate) use code::{AFTER_REAL_CALL, CALL_AND_BREAK, FUNCTIONS, REAL_CALL, code};
@@ -19,7 +23,7 @@ pub(crate) use debugging::{BREAK, Frame, after_special, from_gdb, to_gdb};
 pub use debugging::{GDB_DESCRIPTION, GDB_INSTRUCTION_POINTER};
 pub(crate) use effects::{Counting, Effects, OVERFLOW_FLAGS, Place};
 pub(crate) use instructions::{
-    CONTEXT, PATTERNS, PAUSE, TRAP, Trapped, can_step, execute_trapped, must_trap,
+    CONTEXT, PATTERNS, PAUSE, TRAP, Trapped, can_step, execute_trapped, must_trap, read_counter,
 };
 pub use layouts::{EPOLL_EVENT_SIZE, Stat, decode_epoll_event, encode_epoll_event};
 #[doc(hidden)]
@@ -31,8 +35,15 @@ pub(crate) use places::{LOCK, Use, places_in, uses_in};
 pub(crate) use processor::auxiliary_value;
 pub use processor::{FLAGS, MODEL_NAME, NAME, has_all_features, real_processor};
 pub use registers::{CloneArguments, Registers};
+pub(crate) use rewriting::{
+    AROUND, HEADER, TRAMPOLINE_LEN, TRAMPOLINES, TRAMPOLINES_LEN, is_rewritten, is_trampoline, rewritten,
+};
 pub use signal_frame::{Interrupted, SignalFrame};
-pub(crate) use signal_frame::{copy_extended_state, extended_state};
+pub(crate) use switch::{
+    CHANGING, Switch, Words, arriving, can_switch, is_switching, prepare_for_home, raw_call, replace_by_file,
+    stormglass_copy, stormglass_move, stormglass_switch, stormglass_wake,
+};
+pub(crate) use vectors::{EXTENDED_SET, Vectors};
 
 /// The architecture in the headers of programs.
 pub(crate) const MACHINE: u16 = elf::abi::EM_X86_64;

@@ -32,6 +32,8 @@ pub enum Purpose {
 
 /// The further purpose of a breakpoint in a busy wait.
 const BUSY_WAIT: u8 = 8;
+/// At most this much code is changed with one call.
+const BATCH: u64 = 32 * PAGE;
 
 #[derive(Clone, Debug, Default)]
 pub(crate) struct Breakpoints {
@@ -97,6 +99,15 @@ impl Breakpoints {
 
     fn original(&self, address: u64) -> u8 {
         self.sites.get(address).expect("a breakpoint is there").byte
+    }
+
+    /// Takes the byte that is to be at this address if a breakpoint is there, and leaves that of the breakpoint in its place.
+    pub(crate) fn replace_original(&mut self, address: u64, byte: &mut u8) -> bool {
+        let has_breakpoint = self.sites.get(address).is_some();
+        if has_breakpoint {
+            self.sites.change(&[address], &mut |site| site.byte = std::mem::replace(byte, BREAK));
+        }
+        has_breakpoint
     }
 
     /// Other code has been mapped here.
@@ -249,13 +260,16 @@ fn edit(memory: Memory, addresses: &[u64], change: &mut dyn FnMut(u64, &mut u8))
         [address] => _ = memory.change_byte(address, |byte| change(address, byte)),
         _ => {
             let file = File::options().read(true).write(true).open(format!("/proc/{}/mem", memory.0));
-            let (file, mut page) = (file.map_err(Error::io(WHAT))?, [0; PAGE as usize]);
-            for near in addresses.chunk_by(|one, next| one / PAGE == next / PAGE) {
-                let bytes = &mut page[..=(near[near.len() - 1] - near[0]) as usize];
-                if file.read_exact_at(bytes, near[0]).is_ok() {
-                    near.iter().for_each(|&at| change(at, &mut bytes[(at - near[0]) as usize]));
-                    file.write_all_at(bytes, near[0]).map_err(Error::io(WHAT))?;
-                }
+            let (file, mut bytes) = (file.map_err(Error::io(WHAT))?, Vec::new());
+            // Each page that is written becomes a copy, so only neighbours are written together.
+            for near in
+                addresses.chunk_by(|one, next| next / PAGE - one / PAGE <= 1 && one / BATCH == next / BATCH)
+            {
+                bytes.resize((near[near.len() - 1] - near[0]) as usize + 1, 0);
+                let len = file.read_at(&mut bytes, near[0]).unwrap_or(0);
+                let mapped = near.iter().take_while(|&&at| at - near[0] < len as u64);
+                mapped.for_each(|&at| change(at, &mut bytes[(at - near[0]) as usize]));
+                file.write_all_at(&bytes[..len], near[0]).map_err(Error::io(WHAT))?;
             }
         }
     }

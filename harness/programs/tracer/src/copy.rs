@@ -15,7 +15,6 @@ use std::sync::Arc;
 use nix::errno::Errno;
 use nix::unistd::{Whence, lseek};
 
-use crate::arch;
 use crate::error::Error;
 use crate::mappings::Mapping;
 use crate::page::{PAGE, Tracer, data_file};
@@ -83,7 +82,10 @@ impl Copier {
                 (None, None) => self.fork(original, &mappings[&index], tracer)?,
             };
             copy.become_like(original);
-            arch::copy_extended_state(original.memory().0, copy.memory().0).map_err(Error::Ptrace)?;
+            original
+                .extended_state()
+                .and_then(|mut it| copy.set_extended_state(&mut it))
+                .map_err(Error::Ptrace)?;
             copies.push(copy);
         }
         Ok(copies)

@@ -21,6 +21,7 @@ impl Thread {
         breakpoints: &BTreeSet<u64>,
         tracer: &Tracer,
     ) -> Result<Option<Stop>, Error> {
+        self.end_visits()?;
         let addresses = Vec::from_iter(breakpoints.iter().copied());
         self.add_breakpoints(&addresses, Purpose::Debugger)?;
         let stop = self.resume(tracer);
@@ -38,6 +39,7 @@ impl Thread {
     /// Executes one instruction. `None` unless that stops the thread.
     #[doc(hidden)]
     pub fn resume_once(&mut self, tracer: &Tracer) -> Result<Option<Stop>, Error> {
+        self.end_visits()?;
         if self.busy_wait() == Some(self.registers().instruction_pointer()) {
             return self.pass_breakpoint().map(|_| None);
         }
@@ -54,13 +56,12 @@ impl Thread {
     /// Its registers in the format of gdb.
     #[doc(hidden)]
     pub fn gdb_registers(&self) -> Result<Vec<u8>, Errno> {
-        arch::to_gdb(*self.registers(), self.memory().0)
+        arch::to_gdb(self)
     }
 
     #[doc(hidden)]
     pub fn set_gdb_registers(&mut self, bytes: &[u8]) -> Result<(), Errno> {
-        let id = self.memory().0;
-        arch::from_gdb(bytes, self.registers_mut(), id)
+        arch::from_gdb(bytes, self)
     }
 }
 
@@ -68,7 +69,8 @@ impl Memory {
     /// Writes bytes, also where the program could not.
     #[doc(hidden)]
     pub fn overwrite(self, address: u64, bytes: &[u8]) -> Result<(), Errno> {
-        let one_by_one = |_| (address..).zip(bytes).try_for_each(|(at, &it)| self.patch(at, &[it]).map(drop));
+        let one_by_one =
+            |_| (address..).zip(bytes).try_for_each(|(at, &it)| self.change_byte(at, |byte| *byte = it));
         self.write(address, bytes).or_else(one_by_one)
     }
 }

@@ -36,6 +36,7 @@ impl Thread {
         number: i64,
         mut arguments: [u64; 6],
     ) -> Result<Result<u64, nix::errno::Errno>, Error> {
+        self.make_room_at(arguments[0])?;
         let (len, rights) = (arguments[1], arguments[2] as i32);
         let watches =
             self.generated().changes < MOST_CHANGES && rights & !PROT_WRITE == PROT_READ | PROT_EXEC;

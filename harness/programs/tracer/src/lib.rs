@@ -8,7 +8,8 @@
 //! | module | job |
 //! |---|---|
 //! | `spawn` | starts a program, and prepares it before its first instruction |
-//! | `thread` | runs one thread to its next stop, and lets it make real calls |
+//! | `process`, `thread` | runs one thread to its next stop, and lets it make real calls |
+//! | [`visit`] | lets the caller continue inside a busy program, whose calls then need no stop |
 //! | `memory` | copies from and to a program |
 //! | `map`, `mappings` | maps files into a program, and lists its mappings |
 //! | `copy`, `space` | copies stopped programs, and keeps what that needs |
@@ -46,6 +47,7 @@ mod memory;
 mod page;
 mod pauses;
 mod pin;
+mod process;
 mod rust;
 mod search;
 mod space;
@@ -56,6 +58,7 @@ mod stack;
 mod thread;
 mod usage;
 mod vdso;
+pub mod visit;
 
 #[doc(hidden)]
 pub use breakpoints::Purpose;

@@ -3,6 +3,7 @@
 use std::fs::File;
 use std::ops::Range;
 use std::os::fd::AsRawFd;
+use std::sync::LazyLock;
 
 use nix::errno::Errno;
 
@@ -25,6 +26,7 @@ impl Thread {
         is_writable: bool,
         tracer: &Tracer,
     ) -> Result<Result<u64, Errno>, Error> {
+        self.make_room_at(arguments[0])?;
         let is_shared = arguments[3] as i32 & libc::MAP_SHARED != 0;
         let Some(file) = file else {
             let len = arguments[1].checked_next_multiple_of(PAGE).filter(|&len| is_shared && len >> 47 == 0);
@@ -53,18 +55,14 @@ impl Thread {
         is_writable: bool,
         tracer: &Tracer,
     ) -> Result<Result<u64, Errno>, Error> {
-        let path = format!("/proc/{}/fd/{}\0", std::process::id(), file.as_raw_fd());
-        let access = if is_writable { libc::O_RDWR } else { libc::O_RDONLY };
-        let open = [libc::AT_FDCWD as u64, tracer.argument(path.as_bytes())?, access as u64, 0, 0, 0];
-        let opened = self.call(libc::SYS_openat, open)?;
-        arguments[4] =
-            opened.map_err(|errno| Error::Other("pass a file to a program through /proc", errno))?;
-        let mapped = match self.choose_address(&mut arguments)? {
-            Ok(()) => self.call(libc::SYS_mmap, arguments)?,
-            Err(errno) => Err(errno),
-        };
-        _ = self.call(libc::SYS_close, [arguments[4], 0, 0, 0, 0, 0])?;
-        Ok(mapped)
+        static PROCESS: LazyLock<u32> = LazyLock::new(std::process::id);
+        if let Err(errno) = self.choose_address(&mut arguments)? {
+            return Ok(Err(errno));
+        }
+        let path = tracer.argument(format!("/proc/{}/fd/{}\0", *PROCESS, file.as_raw_fd()).as_bytes());
+        let mapped =
+            self.open_and_map(path, if is_writable { libc::O_RDWR } else { libc::O_RDONLY }, arguments)?;
+        mapped.map_err(|errno| Error::Other("pass a file to a program through /proc", errno))
     }
 
     /// Some file systems align large mappings for huge pages. With a reservation, the address does not depend on where a file lies.

@@ -5,6 +5,7 @@ use std::ops::Range;
 use libc::{PROT_EXEC, PROT_READ, PROT_WRITE};
 
 use crate::memory::Memory;
+use crate::visit::Hosting;
 
 /// One line of `/proc/PID/maps`.
 #[doc(hidden)]
@@ -29,12 +30,16 @@ impl Memory {
     #[doc(hidden)]
     #[must_use]
     pub fn mappings(self) -> Vec<Mapping> {
-        self.maps().lines().filter_map(Mapping::parse).collect()
+        self.listed_in("maps")
     }
 
     /// The same with their flags. This takes long, because Linux also counts the pages.
     pub(crate) fn mappings_with_flags(self) -> Vec<Mapping> {
-        let text = std::fs::read(format!("/proc/{}/smaps", self.0)).unwrap_or_default();
+        self.listed_in("smaps")
+    }
+
+    fn listed_in(self, file: &str) -> Vec<Mapping> {
+        let text = std::fs::read(format!("/proc/{}/{file}", self.0)).unwrap_or_default();
         let mut all: Vec<Mapping> = Vec::new();
         for line in String::from_utf8_lossy(&text).lines() {
             match line.strip_prefix("VmFlags:").zip(all.last_mut()) {
@@ -42,6 +47,7 @@ impl Memory {
                 None => all.extend(Mapping::parse(line)),
             }
         }
+        all.retain(|it| self.1.is_none() || !Hosting::covers(it.addresses.start));
         all
     }
 }

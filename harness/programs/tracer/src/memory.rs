@@ -8,10 +8,15 @@ use nix::sys::uio::{RemoteIoVec, process_vm_readv, process_vm_writev};
 use nix::unistd::Pid;
 
 use crate::page::PAGE;
+use crate::visit::{self, ZONE};
 
 /// The memory of a process. An address that the program could not use gives `EFAULT`.
 #[derive(Clone, Copy, Debug)]
-pub struct Memory(pub(crate) Pid);
+pub struct Memory(
+    pub(crate) Pid,
+    /// If it is prepared for visits, the thread on which the supervisor runs there.
+    pub(crate) Option<Pid>,
+);
 
 impl Memory {
     /// Fills `buffer` from an address.
@@ -19,11 +24,11 @@ impl Memory {
     /// # Errors
     /// If not all of it is readable.
     pub fn read(self, address: u64, buffer: &mut [u8]) -> Result<(), Errno> {
-        let len = buffer.len();
+        let (len, place) = (buffer.len(), buffer.as_mut_ptr());
         let remote = [RemoteIoVec { base: address as usize, len }];
-        let is_whole =
-            len == 0 || process_vm_readv(self.0, &mut [IoSliceMut::new(buffer)], &remote) == Ok(len);
-        is_whole.then_some(()).ok_or(Errno::EFAULT)
+        self.copy(address, len, (place, address as _), &mut || {
+            process_vm_readv(self.0, &mut [IoSliceMut::new(buffer)], &remote)
+        })
     }
 
     /// Writes `bytes` to an address.
@@ -31,9 +36,32 @@ impl Memory {
     /// # Errors
     /// If not all of it is writable.
     pub fn write(self, address: u64, bytes: &[u8]) -> Result<(), Errno> {
-        let len = bytes.len();
+        let (len, places) = (bytes.len(), (address as _, bytes.as_ptr()));
         let remote = [RemoteIoVec { base: address as usize, len }];
-        let is_whole = len == 0 || process_vm_writev(self.0, &[IoSlice::new(bytes)], &remote) == Ok(len);
+        self.copy(address, len, places, &mut || process_vm_writev(self.0, &[IoSlice::new(bytes)], &remote))
+    }
+
+    /// Copies from the second place to the first. One of them is `address`, and the other one a slice of this length.
+    #[allow(unsafe_code, reason = "a visiting supervisor copies without a call")]
+    fn copy(
+        self,
+        address: u64,
+        len: usize,
+        (to, from): (*mut u8, *const u8),
+        by_call: &mut dyn FnMut() -> nix::Result<usize>,
+    ) -> Result<(), Errno> {
+        if let Some(carrier) = self.1.filter(|_| len > 0) {
+            if address < ZONE.end && address.saturating_add(len as u64) > ZONE.start {
+                return Err(Errno::EFAULT);
+            }
+            // SAFETY: the program's bytes lie outside the zone.
+            if unsafe { visit::copy(to, from, len, carrier) } {
+                return Ok(());
+            }
+        }
+        visit::leave_unless(self.1.filter(|_| len == 0));
+        // In Linux, a call can grow the stack.
+        let is_whole = len == 0 || by_call() == Ok(len) || self.grow_stack(address) && by_call() == Ok(len);
         is_whole.then_some(()).ok_or(Errno::EFAULT)
     }
 
@@ -105,16 +133,9 @@ impl Memory {
         ptrace::write(self.0, address as ptrace::AddressType, word as libc::c_long)
     }
 
-    /// Lets the stack of the first thread grow down to an address. Only a request of ptrace does that.
-    pub(crate) fn grow_stack(self, address: u64) {
-        _ = ptrace::read(self.0, address as ptrace::AddressType);
-    }
-
-    /// The lines of `/proc/PID/maps`.
-    #[must_use]
-    pub fn maps(self) -> String {
-        let maps = std::fs::read(format!("/proc/{}/maps", self.0)).unwrap_or_default();
-        String::from_utf8_lossy(&maps).into_owned()
+    /// Lets the stack of the first thread grow down to an address. Only a request of ptrace does that. Returns whether the address exists.
+    fn grow_stack(self, address: u64) -> bool {
+        ptrace::read(self.0, address as ptrace::AddressType).is_ok()
     }
 
     /// The bytes of real memory that the process uses, without files and shared memory.

@@ -93,6 +93,8 @@ impl Clock {
 pub struct Tracer {
     pub(crate) pages: File,
     clock: NonNull<Clock>,
+    /// Whether the supervisor may visit these programs. Otherwise each call is a stop of ptrace.
+    pub allows_visits: bool,
     _pin: Rc<Pin>,
 }
 
@@ -114,7 +116,12 @@ impl Tracer {
         let access = ProtFlags::PROT_READ | ProtFlags::PROT_WRITE;
         // SAFETY: Linux chooses the address, so the mapping replaces nothing.
         let clock = unsafe { mmap(None, len, access, MapFlags::MAP_SHARED, &pages, PAGE as i64) };
-        Ok(Tracer { clock: clock.map_err(failed)?.cast(), pages, _pin: Pin::this_thread() })
+        Ok(Tracer {
+            clock: clock.map_err(failed)?.cast(),
+            pages,
+            allows_visits: true,
+            _pin: Pin::this_thread(),
+        })
     }
 
     /// The clock of the programs.
@@ -125,9 +132,17 @@ impl Tracer {
     }
 
     /// Copies an argument of a real call to the shared page, and returns its address in programs.
-    pub(crate) fn argument(&self, bytes: &[u8]) -> Result<u64, Error> {
-        self.pages.write_all_at(bytes, SCRATCH - CODE).map_err(Error::io("write to shared memory"))?;
-        Ok(SCRATCH)
+    pub(crate) fn argument(&self, bytes: &[u8]) -> u64 {
+        assert!(SCRATCH + bytes.len() as u64 <= DATA + PAGE, "an argument fits into the page");
+        // SAFETY: the bytes fit into the page, after the clock. No program of this tracer runs now.
+        unsafe {
+            self.clock
+                .cast::<u8>()
+                .add((SCRATCH - DATA) as usize)
+                .as_ptr()
+                .copy_from(bytes.as_ptr(), bytes.len())
+        };
+        SCRATCH
     }
 }
 

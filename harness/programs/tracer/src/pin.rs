@@ -44,6 +44,7 @@ fn choose_core() -> Option<Place> {
     let (core, claim) = claim("stormglass-core", &cores).unzip();
     let mut only = CpuSet::new();
     only.set(core.unwrap_or(current)).and_then(|()| sched_setaffinity(THIS_THREAD, &only)).ok()?;
+    crate::visit::use_heap_of_core(core.unwrap_or(current));
     Some(Place { allowed, _claim: claim })
 }
 

@@ -78,8 +78,8 @@ impl Tracer {
             mapped.map_err(|errno| Error::Other("map shared memory into a program", errno))?;
         }
         let filter = filter::instructions();
-        let header = [filter.len() as u64 / 8, self.argument(&[])? + 16].map(u64::to_ne_bytes);
-        let address = self.argument(&[header.as_flattened(), &filter].concat())?;
+        let header = [filter.len() as u64 / 8, self.argument(&[]) + 16].map(u64::to_ne_bytes);
+        let address = self.argument(&[header.as_flattened(), &filter].concat());
         let arguments =
             [libc::SECCOMP_SET_MODE_FILTER.into(), libc::SECCOMP_FILTER_FLAG_SPEC_ALLOW, address, 0, 0, 0];
         thread.call_before_filter(libc::SYS_seccomp, arguments)?.map_err(Error::Seccomp)?;
@@ -163,7 +163,7 @@ fn execute(files: [&File; 3], program: &Program<'_>) -> Result<Pid, Error> {
     match child.error {
         None => Ok(pid),
         Some(error) => {
-            Thread::reap(pid);
+            crate::process::reap(pid);
             Err(error)
         }
     }

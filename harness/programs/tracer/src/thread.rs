@@ -1,20 +1,21 @@
 //! One real thread: it runs to its next stop, and makes real calls for the tracer.
 
-use std::cell::{Cell, RefCell, RefMut};
+use std::cell::{Cell, OnceCell, RefCell, RefMut};
 use std::rc::Rc;
 
 use nix::errno::Errno;
 use nix::sys::ptrace;
-use nix::sys::signal::{Signal, kill};
 use nix::unistd::Pid;
 
-use crate::arch::{self, Registers, Trapped};
+use crate::arch::{self, Registers, Trapped, Vectors};
 use crate::error::Error;
+use crate::filter;
 use crate::generated::Generated;
 use crate::memory::Memory;
 use crate::page::Tracer;
-use crate::pauses::Pauses;
+use crate::process::{Process, Status};
 use crate::space::Space;
+use crate::visit::{Carrier, Hosting, ZONE};
 
 /// A process stops with [`Stop::Tick`] whenever it has used this much real processor time.
 pub const TICK_NANOS: u64 = 20_000_000;
@@ -43,53 +44,6 @@ pub struct Fault {
     pub address: u64,
 }
 
-/// A real process. It is killed when the last of its threads is dropped.
-#[derive(Debug, Default)]
-struct Process {
-    /// The threads that have not been reaped. The first one has the id of the process, and is reaped last.
-    threads: RefCell<Vec<Pid>>,
-    space: Rc<RefCell<Space>>,
-    generated: RefCell<Generated>,
-    pauses: RefCell<Pauses>,
-    /// The most instructions of a round in which one of its threads has spun.
-    longest_round: Cell<usize>,
-}
-
-impl Process {
-    /// A process without threads that this one has created with these flags.
-    fn child(&self, flags: i32) -> Process {
-        let mut child = Process::default();
-        child.generated = self.generated.clone();
-        child.space = match flags & libc::CLONE_VM {
-            0 => Rc::new(RefCell::clone(&self.space)),
-            _ => self.space.clone(),
-        };
-        child
-    }
-
-    fn wait(&self, thread: Pid) -> Result<Status, Error> {
-        match wait_for(thread) {
-            Some(status) if status >> 16 == libc::PTRACE_EVENT_SECCOMP => Ok(Status::Call),
-            Some(status) => Ok(Status::Signal(libc::WSTOPSIG(status))),
-            None => {
-                // Linux may give the id to another process now.
-                self.threads.borrow_mut().retain(|&other| other != thread);
-                Err(Error::Lost)
-            }
-        }
-    }
-}
-
-impl Drop for Process {
-    fn drop(&mut self) {
-        let threads = self.threads.get_mut();
-        if let Some(&leader) = threads.first() {
-            _ = kill(leader, Signal::SIGKILL);
-        }
-        threads.iter().rev().copied().for_each(Thread::reap);
-    }
-}
-
 /// A stopped thread of a program.
 #[derive(Debug)]
 pub struct Thread {
@@ -99,18 +53,13 @@ pub struct Thread {
     registers: Registers,
     /// The registers that it has in Linux.
     present: Cell<Registers>,
+    /// Its vector registers, while it runs on a carrier and Linux has old ones.
+    pub(crate) vectors: RefCell<Option<Box<Vectors>>>,
     /// Whether Linux may have stopped it inside a system call.
     is_in_call: Cell<bool>,
     /// The breakpoint that has stopped it, until it continues.
     #[doc(hidden)]
     pub preempted_at: Option<u64>,
-}
-
-/// What `waitpid` has reported.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) enum Status {
-    Call,
-    Signal(i32),
 }
 
 impl Thread {
@@ -125,6 +74,7 @@ impl Thread {
             process,
             registers,
             present: Cell::new(registers),
+            vectors: RefCell::default(),
             is_in_call: Cell::new(false),
             preempted_at: None,
         };
@@ -136,8 +86,8 @@ impl Thread {
 
     /// The memory of its process.
     #[must_use]
-    pub const fn memory(&self) -> Memory {
-        Memory(self.id)
+    pub fn memory(&self) -> Memory {
+        Memory(self.id, self.hosting().is_prepared().then(|| self.runner()))
     }
 
     /// Its registers.
@@ -151,6 +101,13 @@ impl Thread {
         &mut self.registers
     }
 
+    /// Sets the clocks for its next turn, as [`Clock::set`](crate::Clock::set) does.
+    pub fn set_clock(&self, tracer: &Tracer, monotonic: i64, wall_offset: i64) {
+        // The clock of another machine is not mapped where the supervisor may be, and a fault would be the slower way home.
+        crate::visit::leave_unless(self.memory().1);
+        tracer.clock().set(monotonic, wall_offset);
+    }
+
     /// Runs the thread to its next stop.
     ///
     /// # Errors
@@ -158,15 +115,17 @@ impl Thread {
     pub fn resume(&mut self, tracer: &Tracer) -> Result<Stop, Error> {
         self.pass_breakpoint()?;
         loop {
-            let status;
-            (status, self.registers) = self.run_from(&self.registers)?;
-            let signal = match status {
+            let signal = match self.run(tracer)? {
                 Status::Call => match self.registers.take_call() {
-                    Stop::Call(number, arguments) if number == libc::SYS_madvise as u64 => {
-                        self.advise(arguments)?;
+                    Stop::Call(number, arguments) if filter::is_for_private_memory(number, &arguments) => {
+                        self.manage_memory(number as i64, arguments)?;
                         continue;
                     }
                     stop => return self.restore_lifted().map(|()| stop),
+                },
+                Status::Counter => match arch::read_counter(&mut self.registers, tracer.clock()) {
+                    Trapped::Yields => return Ok(Stop::Yield),
+                    _ => continue,
                 },
                 Status::Signal(libc::SIGPROF) => return Ok(Stop::Tick),
                 Status::Signal(signal) => signal,
@@ -181,7 +140,8 @@ impl Thread {
                     false => continue,
                 }
             }
-            match arch::execute_trapped(&mut self.registers, Memory(self.id), fault, tracer.clock()) {
+            let memory = self.memory();
+            match arch::execute_trapped(&mut self.registers, memory, fault, tracer.clock()) {
                 Trapped::No if self.follow_generated(fault)? => {}
                 Trapped::No => return Ok(Stop::Fault(fault)),
                 Trapped::Paused(address) => {
@@ -197,12 +157,29 @@ impl Thread {
         }
     }
 
-    /// Executes advice about `fork`. Like any other advice, it takes no virtual time.
-    fn advise(&mut self, arguments: [u64; 6]) -> Result<(), Error> {
-        self.space().is_unusual = true;
-        let result = self.call(libc::SYS_madvise, arguments)?;
+    fn run(&mut self, tracer: &Tracer) -> Result<Status, Error> {
+        if let Some(status) = self.run_visited(tracer)? {
+            return Ok(status);
+        }
+        self.restore_vectors()?;
+        let status;
+        (status, self.registers) = self.run_from(&self.registers)?;
+        Ok(status)
+    }
+
+    /// Executes a call that usually needs no stop, and so takes no virtual time.
+    fn manage_memory(&mut self, number: i64, arguments: [u64; 6]) -> Result<(), Error> {
+        self.space().is_unusual |=
+            number == libc::SYS_madvise && filter::FORK_ADVICE.contains(&(arguments[2] as i32));
+        self.make_room_at(arguments[0])?;
+        let result = self.call(number, arguments)?;
         self.registers.set_result(result.unwrap_or_else(|errno| -(errno as i64) as u64));
         Ok(())
+    }
+
+    /// The program wants to use this address, so the supervisor must not be there.
+    pub(crate) fn make_room_at(&self, address: u64) -> Result<(), Error> {
+        if ZONE.contains(&address) && self.hosting().is_prepared() { self.end_visits() } else { Ok(()) }
     }
 
     /// Creates a thread or a process with the `CLONE_…` flags that concern memory and threads. It is stopped, with the same
@@ -222,6 +199,7 @@ impl Thread {
             false => libc::CLONE_PARENT,
         };
         let flags = flags & libc::CLONE_VM | family | libc::CLONE_PTRACE;
+        self.restore_vectors()?;
         let id = self.call(libc::SYS_clone, [flags as u64, 0, 0, 0, 0, 0])?;
         let id = Pid::from_raw(id.map_err(|errno| Error::Other("start a thread or process", errno))? as i32);
         let process = if is_thread { self.process.clone() } else { Rc::new(self.process.child(flags)) };
@@ -232,13 +210,14 @@ impl Thread {
             process,
             registers: self.registers,
             present: Cell::new(Registers::load(id).map_err(|_| Error::Lost)?),
+            vectors: RefCell::default(),
             is_in_call: Cell::new(true),
             preempted_at: None,
         };
         if !is_thread {
             // A new process does not inherit the timer.
             let ticks = [0, TICK_NANOS / 1000, 0, TICK_NANOS / 1000].map(u64::to_ne_bytes);
-            let ticks = tracer.argument(ticks.as_flattened())?;
+            let ticks = tracer.argument(ticks.as_flattened());
             _ = new.call(libc::SYS_setitimer, [libc::ITIMER_PROF as u64, ticks, 0, 0, 0, 0])?;
         }
         Ok(new)
@@ -255,10 +234,13 @@ impl Thread {
     /// Sets the real limit of a resource of its process, as far as this computer allows.
     #[doc(hidden)]
     pub fn set_limit(&self, resource: u32, soft: u64, tracer: &Tracer) -> Result<(), Error> {
-        let limits = tracer.argument(&[0; 16])?;
+        if resource == libc::RLIMIT_AS && soft != libc::RLIM_INFINITY {
+            self.end_visits()?;
+        }
+        let limits = tracer.argument(&[0; 16]);
         _ = self.call(libc::SYS_getrlimit, [resource.into(), limits, 0, 0, 0, 0])?;
         let [_, hard] = self.memory().words(limits).map_err(|_| Error::Lost)?;
-        tracer.argument([soft.min(hard), hard].map(u64::to_ne_bytes).as_flattened())?;
+        tracer.argument([soft.min(hard), hard].map(u64::to_ne_bytes).as_flattened());
         self.call(libc::SYS_setrlimit, [resource.into(), limits, 0, 0, 0, 0]).map(drop)
     }
 
@@ -282,6 +264,22 @@ impl Thread {
         self.process.space.borrow_mut()
     }
 
+    pub(crate) fn hosting(&self) -> &Hosting {
+        &self.process.hosting
+    }
+
+    pub(crate) fn own_carrier(&self) -> &OnceCell<Rc<Carrier>> {
+        &self.process.carrier
+    }
+
+    /// The real thread on which it runs.
+    fn runner(&self) -> Pid {
+        self.own_carrier()
+            .get()
+            .filter(|_| self.hosting().is_prepared())
+            .map_or(self.id, |carrier| carrier.id)
+    }
+
     pub(crate) fn generated(&self) -> RefMut<'_, Generated> {
         self.process.generated.borrow_mut()
     }
@@ -296,16 +294,32 @@ impl Thread {
 
     /// Lets the thread make a real call. Its registers stay as they are.
     pub(crate) fn call(&self, number: i64, arguments: [u64; 6]) -> Result<Result<u64, Errno>, Error> {
-        let mut registers = self.registers.calling(arch::REAL_CALL, number, arguments);
+        self.run_code(self.registers.calling(arch::REAL_CALL, number, arguments))
+            .map(|it| result(it.real_result()))
+    }
+
+    /// Lets the thread open a file, call `mmap` with it, and close it, all in one stop. The outer of the two inner errors is that of opening.
+    pub(crate) fn open_and_map(
+        &self,
+        path: u64,
+        access: i32,
+        arguments: [u64; 6],
+    ) -> Result<Result<Result<u64, Errno>, Errno>, Error> {
+        let registers = self.run_code(self.registers.mapping(path, access, arguments))?;
+        Ok(result(registers.opened()).map(|_| result(registers.real_result())))
+    }
+
+    /// Runs code of the shared page to its end.
+    fn run_code(&self, mut registers: Registers) -> Result<Registers, Error> {
         loop {
             let status;
             (status, registers) = self.run_from(&registers)?;
             match status {
-                Status::Call => return Ok(result(registers.real_result())),
+                Status::Call => return Ok(registers),
                 Status::Signal(libc::SIGSEGV) => {
                     return Err(Error::Other("use the shared page", Errno::EFAULT));
                 }
-                Status::Signal(_) => {}
+                Status::Signal(_) | Status::Counter => {}
             }
         }
     }
@@ -337,6 +351,7 @@ impl Thread {
 
     /// Executes one instruction. Returns `false` if it has failed.
     pub(crate) fn step(&mut self) -> Result<bool, Error> {
+        self.restore_vectors()?;
         let (was_in_call, start) = (self.is_in_call.take(), self.registers.instruction_pointer());
         let succeeds = self.real_step()?;
         // Linux reports the end of a call as a step. A copy makes calls in threads that the program has stopped elsewhere.
@@ -375,15 +390,15 @@ impl Thread {
         if ![libc::SIGSEGV, libc::SIGBUS, libc::SIGILL, libc::SIGFPE, libc::SIGTRAP].contains(&signal) {
             return Ok(None);
         }
-        let info = ptrace::getsiginfo(self.id).map_err(|_| Error::Lost)?;
+        let info = ptrace::getsiginfo(self.runner()).map_err(|_| Error::Lost)?;
         // SAFETY: Linux has filled the whole structure, and these signals have an address.
         let address = unsafe { info.si_addr() } as u64;
-        Ok((info.si_code > 0).then_some(Fault { signal, code: info.si_code, address }))
-    }
-
-    /// Waits until a thread that is ending is gone.
-    pub(crate) fn reap(id: Pid) {
-        while wait_for(id).is_some() {}
+        let fault = match self.hosting().is_prepared() && ZONE.contains(&address) {
+            // `SEGV_MAPERR`: as far as the program knows, nothing is there.
+            true => Fault { signal: libc::SIGSEGV, code: 1, address },
+            false => Fault { signal, code: info.si_code, address },
+        };
+        Ok((info.si_code > 0).then_some(fault))
     }
 }
 
@@ -391,20 +406,6 @@ fn result(value: u64) -> Result<u64, Errno> {
     match value as i64 {
         error @ -4095..0 => Err(Errno::from_raw(-error as i32)),
         _ => Ok(value),
-    }
-}
-
-/// Waits for one thread, and never for another child of this process. `None` if it has ended.
-#[allow(unsafe_code, reason = "nix cannot decode a stop for a real-time signal")]
-fn wait_for(id: Pid) -> Option<i32> {
-    let mut status = 0;
-    loop {
-        // SAFETY: the pointer is to a live integer.
-        match Errno::result(unsafe { libc::waitpid(id.as_raw(), &raw mut status, libc::__WALL) }) {
-            Ok(_) if libc::WIFSTOPPED(status) => return Some(status),
-            Err(Errno::EINTR) => {}
-            _ => return None,
-        }
     }
 }
 

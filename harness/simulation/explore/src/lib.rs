@@ -61,6 +61,8 @@ pub use prepare::subject::{Adapted, RealPrograms};
 pub use prepare::{Case, Look, OutsideJudge, Saved, Subject};
 pub use registry::Registry;
 pub use report::Report;
+#[doc(hidden)]
+pub use run::boots::is_audit;
 pub use run::panics::catch_located;
 #[cfg(feature = "command")]
 pub use run::walk;

@@ -36,6 +36,13 @@ impl Doctor {
                 Some((error, remedy)) => print(out, &format!("MISSING  {name}: {error}\n         {remedy}"))?,
             }
         }
+        #[cfg(all(target_os = "linux", target_arch = "x86_64"))]
+        match stormglass_programs::visit::obstacle() {
+            None => print(out, "ok       fast system calls, without a switch of processes")?,
+            Some(why) => {
+                print(out, &format!("slow     every system call uses ptrace, with the same results: {why}"))?
+            }
+        }
         if cfg!(all(target_os = "linux", target_arch = "x86_64")) {
             print(out, "\nImages and packages need the following, depending on where they come from:")?;
             for (purpose, state) in tools() {

@@ -303,7 +303,7 @@ impl FileSystem {
     /// `None` if there is no such file, or if it is a real socket, pipe or device.
     pub(super) fn real_inode(&self, candidates: impl Iterator<Item = Real>) -> Option<Inode> {
         let mut existing = candidates
-            .filter(|real| !HIDDEN.iter().any(|path| real.path == Path::new(path)))
+            .filter(|real| !HIDDEN.iter().any(|path| real.path.as_os_str() == *path))
             .filter(|real| !self.config.hidden.contains(&real.path))
             .filter_map(|real| Some((real.path.symlink_metadata().ok()?, real)));
         let (about, real) = existing.next()?;

@@ -5,10 +5,14 @@ use std::mem::offset_of;
 use crate::page::{CODE, Clock, DATA, DELAY, READING, SLOW};
 use crate::vdso::TEXT;
 
-/// The address of code that makes the call in the registers, and then stops with its result.
+/// The address of code that makes the call in the registers, and then jumps to the address in r15.
 pub(crate) const REAL_CALL: u64 = CODE + TEXT;
 /// The address of that call as seccomp sees it.
 pub(crate) const AFTER_REAL_CALL: u64 = REAL_CALL + 2;
+/// The address of code that stops with the result of that call.
+pub(super) const END_OF_CALL: u64 = REAL_CALL + 0x250;
+/// The address of code that maps the file which that call has opened, closes it, and stops with the result of `mmap`.
+pub(super) const MAP_FILE: u64 = REAL_CALL + 0x200;
 /// `syscall; int3`.
 pub(crate) const CALL_AND_BREAK: &[u8] = &[0x0f, 0x05, 0xcc];
 
@@ -22,7 +26,7 @@ pub(crate) const FUNCTIONS: [(&str, u64); 4] = [
     ("__vdso_time", 0x180),
     ("__vdso_getcpu", 0x1c0),
 ];
-const LEN: usize = 0x200;
+const LEN: usize = 0x260;
 
 /// The clocks that need no system call: those of the wall, and the monotonic ones.
 const WALL_CLOCKS: u32 = 1 << libc::CLOCK_REALTIME | 1 << libc::CLOCK_REALTIME_COARSE;
@@ -42,9 +46,7 @@ pub(crate) fn code() -> &'static [u8; LEN] {
             "lea {start}, [rip + 2f]",
             ".pushsection .rodata.stormglass_code, \"a\"",
             "2:  syscall",
-            "    mov rdi, rax",
-            "    mov eax, {stop}",
-            "    syscall",
+            "    jmp r15",
             // Returns the monotonic clock in rax, and the address of the clocks in r8.
             "3:  movabs r8, {data}",
             "    dec qword ptr [r8 + {left}]",
@@ -116,6 +118,27 @@ pub(crate) fn code() -> &'static [u8; LEN] {
             "    jz 8f",
             "    mov [rsi], eax",
             "8:  ret",
+            ".org 2b + {map_file}",
+            "    mov r8, rax",
+            "    test rax, rax",
+            "    js 9f",
+            "    mov rdi, r12",
+            "    mov rsi, r13",
+            "    mov rdx, r14",
+            "    mov eax, {mmap}",
+            "    lea r15, [rip + 7f]",
+            "    jmp 2b",
+            "7:  mov r12, rax",
+            "    mov rdi, r8",
+            "    mov eax, {close}",
+            "    lea r15, [rip + 8f]",
+            "    jmp 2b",
+            "8:  mov rax, r12",
+            "    jmp 9f",
+            ".org 2b + {end_of_call}",
+            "9:  mov rdi, rax",
+            "    mov eax, {stop}",
+            "    syscall",
             ".org 2b + {len}",
             ".popsection",
             start = out(reg) start,
@@ -135,6 +158,10 @@ pub(crate) fn code() -> &'static [u8; LEN] {
             gettimeofday = const FUNCTIONS[1].1,
             time = const FUNCTIONS[2].1,
             getcpu = const FUNCTIONS[3].1,
+            map_file = const MAP_FILE - REAL_CALL,
+            end_of_call = const END_OF_CALL - REAL_CALL,
+            mmap = const libc::SYS_mmap,
+            close = const libc::SYS_close,
             len = const LEN,
             options(pure, nomem, nostack, preserves_flags),
         );

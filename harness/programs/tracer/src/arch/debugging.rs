@@ -3,11 +3,10 @@
 use std::ops::Range;
 
 use nix::errno::Errno;
-use nix::unistd::Pid;
 
 use super::Registers;
-use super::signal_frame::{extended_state, set_extended_state};
 use crate::memory::Memory;
+use crate::thread::Thread;
 
 /// `int3`.
 pub(crate) const BREAK: u8 = 0xcc;
@@ -86,8 +85,9 @@ const fn in_order_of_gdb(registers: &mut Registers) -> [&mut u64; 17] {
 }
 
 /// All registers of a thread, as in an answer to the packet `g`.
-pub(crate) fn to_gdb(mut registers: Registers, thread: Pid) -> Result<Vec<u8>, Errno> {
-    let (state, real) = (extended_state(thread)?, registers.0);
+pub(crate) fn to_gdb(thread: &Thread) -> Result<Vec<u8>, Errno> {
+    let mut registers = *thread.registers();
+    let (state, real) = (thread.extended_state()?, registers.0);
     let mut bytes = in_order_of_gdb(&mut registers).map(|it| it.to_le_bytes()).concat();
     let small = [real.eflags, real.cs, real.ss, real.ds, real.es, real.fs, real.gs];
     bytes.extend(small.map(|it| (it as u32).to_le_bytes()).as_flattened());
@@ -101,13 +101,14 @@ pub(crate) fn to_gdb(mut registers: Registers, thread: Pid) -> Result<Vec<u8>, E
 }
 
 /// Takes the general registers, the flags and the vector registers from the packet `G`.
-pub(crate) fn from_gdb(bytes: &[u8], registers: &mut Registers, thread: Pid) -> Result<(), Errno> {
-    let (vectors, mut state) = (bytes.get(GDB_VECTORS).ok_or(Errno::EINVAL)?, extended_state(thread)?);
+pub(crate) fn from_gdb(bytes: &[u8], thread: &mut Thread) -> Result<(), Errno> {
+    let (vectors, mut state) = (bytes.get(GDB_VECTORS).ok_or(Errno::EINVAL)?, thread.extended_state()?);
+    let registers = thread.registers_mut();
     for (register, word) in in_order_of_gdb(registers).into_iter().zip(bytes.as_chunks().0) {
         *register = u64::from_le_bytes(*word);
     }
     registers.0.eflags = u32::from_le_bytes(bytes[GDB_FLAGS..].as_chunks().0[0]).into();
     state[VECTORS].copy_from_slice(vectors);
     state[HAS_VECTORS.0] |= HAS_VECTORS.1;
-    set_extended_state(thread, &mut state)
+    thread.set_extended_state(&mut state)
 }

@@ -82,7 +82,12 @@ pub(crate) fn execute_trapped(
         }
         _ => return Trapped::No,
     }
-    let (now, must_stop) = clock.read();
+    read_counter(registers, clock)
+}
+
+/// Sets the result of `rdtsc`.
+pub(crate) fn read_counter(registers: &mut Registers, clock: &Clock) -> Trapped {
+    let (real, (now, must_stop)) = (&mut registers.0, clock.read());
     (real.rax, real.rdx) = (u64::from(now as u32), now as u64 >> 32);
     if must_stop { Trapped::Yields } else { Trapped::Continues }
 }
@@ -90,7 +95,11 @@ pub(crate) fn execute_trapped(
 /// Whether the next instruction can be executed as a single step. `syscall` would stop twice, `pushf` would save the flag that
 /// makes single steps, and `int3` looks like the end of one.
 pub(crate) fn can_step(registers: &Registers, memory: Memory) -> bool {
-    !matches!(memory.array(registers.0.rip), Ok([0x0f, 0x05] | [0x9c | 0xcc | 0xcd, _]) | Err(_))
+    match memory.array(registers.0.rip) {
+        Ok([0x0f, 0x05] | [0x9c | 0xcc | 0xcd, _]) | Err(_) => false,
+        Ok([0xe9 | 0xeb, _]) => !super::is_rewritten(memory, registers.0.rip),
+        Ok(_) => true,
+    }
 }
 
 #[cfg(test)]

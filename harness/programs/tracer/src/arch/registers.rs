@@ -4,7 +4,9 @@ use nix::errno::Errno;
 use nix::sys::ptrace;
 use nix::unistd::Pid;
 
-use super::code::YIELD;
+use super::code::{END_OF_CALL, MAP_FILE, REAL_CALL, YIELD};
+use super::rewriting::COUNTER;
+use super::{CHANGING, Words};
 use crate::memory::Memory;
 use crate::thread::Stop;
 
@@ -13,9 +15,7 @@ const NO_CALL: u64 = u64::MAX;
 /// The length of the instruction `syscall`.
 const CALL_LEN: u64 = 2;
 
-/// The number of registers before the pointers to thread-local storage. Programs change these only through a call.
-const CHANGING: usize = 21;
-/// The same with those two pointers. Only the selectors of data segments follow.
+/// Only the selectors of data segments follow these registers.
 const STORED: usize = CHANGING + 2;
 const WORD: usize = size_of::<u64>();
 
@@ -75,6 +75,33 @@ impl Registers {
     const fn bytes(&mut self) -> &mut [u8; size_of::<libc::user_regs_struct>()] {
         // SAFETY: the structure has the layout of C and only fields of 64 bits, so it has no padding, and any bytes are valid in it.
         unsafe { &mut *(&raw mut self.0).cast() }
+    }
+
+    pub(crate) fn to_words(mut self) -> Words {
+        let words = self.bytes().as_chunks().0;
+        std::array::from_fn(|index| u64::from_ne_bytes(words[index]))
+    }
+
+    pub(crate) fn set_words(&mut self, words: &Words) {
+        self.bytes()[..size_of::<Words>()].copy_from_slice(words.map(u64::to_ne_bytes).as_flattened());
+    }
+
+    /// The address of the `syscall` at which the thread has stopped, and the number of the call, unless that must stay. Unwinders know the
+    /// return from a handler by its bytes, and the other calls mostly need no stop.
+    pub(crate) fn call_to_rewrite(&self) -> Option<(u64, u64)> {
+        let staying = [libc::SYS_rt_sigreturn, libc::SYS_mmap, libc::SYS_mprotect, libc::SYS_madvise];
+        (!staying.contains(&(self.0.orig_rax as i64))).then(|| (self.0.rip - CALL_LEN, self.0.orig_rax))
+    }
+
+    /// Returns whether the thread has come from the trampoline of an `rdtsc`. It then gets back what that has saved.
+    pub(crate) const fn take_counter(&mut self) -> bool {
+        let real = &mut self.0;
+        let is_counter = real.rip & COUNTER[0] != 0;
+        if is_counter {
+            (real.rcx, real.r11) = (if real.rip & COUNTER[1] != 0 { 0 } else { real.orig_rax }, real.rdx);
+            (real.rip, real.orig_rax) = (real.rip & !(COUNTER[0] | COUNTER[1]), NO_CALL);
+        }
+        is_counter
     }
 
     /// The stack pointer.
@@ -163,10 +190,38 @@ impl Registers {
     pub(crate) const fn calling(&self, address: u64, number: i64, arguments: [u64; 6]) -> Registers {
         let [rdi, rsi, rdx, r10, r8, r9] = arguments;
         let (rip, rax, orig_rax) = (address, number as u64, NO_CALL);
-        Registers(libc::user_regs_struct { rip, rax, orig_rax, rdi, rsi, rdx, r10, r8, r9, ..self.0 })
+        Registers(libc::user_regs_struct {
+            rip,
+            rax,
+            orig_rax,
+            rdi,
+            rsi,
+            rdx,
+            r10,
+            r8,
+            r9,
+            r15: END_OF_CALL,
+            ..self.0
+        })
     }
 
-    /// The result of the call at [`REAL_CALL`](super::REAL_CALL).
+    /// Registers with which the shared page opens the file whose path is at an address, and calls `mmap` with it.
+    pub(crate) const fn mapping(
+        &self,
+        path: u64,
+        access: i32,
+        [r12, r13, r14, flags, _, offset]: [u64; 6],
+    ) -> Registers {
+        let opening = self.calling(REAL_CALL, libc::SYS_open, [path, access as u64, 0, flags, 0, offset]);
+        Registers(libc::user_regs_struct { r12, r13, r14, r15: MAP_FILE, ..opening.0 })
+    }
+
+    /// The result of that `open`.
+    pub(crate) const fn opened(&self) -> u64 {
+        self.0.r8
+    }
+
+    /// The result of the call at [`REAL_CALL`].
     pub(crate) const fn real_result(&self) -> u64 {
         self.0.rdi
     }

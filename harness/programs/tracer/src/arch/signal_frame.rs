@@ -1,13 +1,9 @@
 //! Calls a signal handler and returns from it, with the frame that Linux would write on the stack.
 
 use nix::errno::Errno;
-use nix::unistd::Pid;
 
-use super::registers::transfer;
 use crate::thread::Thread;
 
-/// `NT_X86_XSTATE`.
-const EXTENDED_SET: i32 = 0x202;
 /// Functions may use this many bytes below the stack pointer.
 const RED_ZONE: u64 = 128;
 /// The space for floating-point and vector registers, up to AVX-512.
@@ -70,16 +66,15 @@ impl Thread {
         words[MASK] = frame.interrupted.mask;
         words[INFO..].copy_from_slice(&frame.info);
 
-        let mut extended = extended_state(memory.0)?;
+        let mut extended = self.extended_state()?;
         // The state of x87 and SSE counts as used, so that changes of the handler take effect.
         extended[512] |= 3;
-        memory.grow_stack(start);
         memory.write_words(start, words)?;
         memory.write(extended_at, &extended[..extended.len().min(EXTENDED_SIZE)])?;
         // A handler begins with an empty x87 stack, and with the default rounding.
         extended[..5].copy_from_slice(&[0x7f, 0x03, 0, 0, 0]);
         extended[24..28].copy_from_slice(&0x1f80_u32.to_ne_bytes());
-        transfer(libc::PTRACE_SETREGSET, EXTENDED_SET, memory.0, &mut extended)?;
+        self.set_extended_state(&mut extended)?;
 
         let real = &mut self.registers_mut().0;
         (real.rip, real.rsp, real.rax) = (frame.handler, start, 0);
@@ -97,10 +92,10 @@ impl Thread {
         let memory = self.memory();
         let words: [u64; INFO] = memory.words(self.registers().0.rsp.wrapping_sub(8))?;
         if words[EXTENDED_POINTER] != 0 {
-            let mut extended = extended_state(memory.0)?;
+            let mut extended = self.extended_state()?;
             let len = extended.len().min(EXTENDED_SIZE);
             memory.read(words[EXTENDED_POINTER], &mut extended[..len])?;
-            transfer(libc::PTRACE_SETREGSET, EXTENDED_SET, memory.0, &mut extended)?;
+            self.set_extended_state(&mut extended)?;
         }
         for (field, &word) in self.registers_mut().fields().into_iter().zip(&words[REGISTERS..]) {
             *field = word;
@@ -108,20 +103,4 @@ impl Thread {
         let alternate_stack = [0, 1, 2].map(|field| words[ALTERNATE_STACK + field]);
         Ok(Interrupted { mask: words[MASK], alternate_stack })
     }
-}
-
-/// The floating-point and vector registers of a thread, in the format of `xsave`.
-pub(crate) fn extended_state(thread: Pid) -> Result<Vec<u8>, Errno> {
-    let mut state = vec![0; 1 << 14];
-    let len = transfer(libc::PTRACE_GETREGSET, EXTENDED_SET, thread, &mut state)?;
-    state.truncate(len);
-    Ok(state)
-}
-
-pub(crate) fn copy_extended_state(from: Pid, to: Pid) -> Result<(), Errno> {
-    set_extended_state(to, &mut extended_state(from)?)
-}
-
-pub(super) fn set_extended_state(thread: Pid, state: &mut [u8]) -> Result<(), Errno> {
-    transfer(libc::PTRACE_SETREGSET, EXTENDED_SET, thread, state).map(drop)
 }

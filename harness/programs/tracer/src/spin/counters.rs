@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use crate::arch::{self, Effects, Place};
+use crate::arch::{Effects, Place};
 use crate::thread::Thread;
 
 /// A counter of 64 bits runs on to the next multiple of this. No thread counts that far before it is interrupted.
@@ -45,7 +45,7 @@ impl Snapshot {
         };
         let mut values: Vec<_> = last.map(read).collect();
         values.reverse();
-        let vectors = arch::extended_state(memory.0).unwrap_or_default();
+        let vectors = thread.extended_state().unwrap_or_default();
         Snapshot { values, stack_pointer: registers.stack_pointer(), vectors }
     }
 

@@ -85,7 +85,7 @@ fn audited_with(
     {
         return Ok(report);
     }
-    let _from_the_boot = boots::Scope::from_the_boot();
+    let _audit = boots::Audit::begin();
     if !violated && run.seed() == Seed(0) && begins_alike(run) {
         return Ok(report);
     }

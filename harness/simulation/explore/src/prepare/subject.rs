@@ -2,6 +2,7 @@
 
 use std::ops::Deref;
 use std::sync::Arc;
+use std::thread::{Builder, JoinHandle};
 
 use stormglass_core::finding::Note;
 use stormglass_core::id::Address;
@@ -67,6 +68,14 @@ pub trait RealPrograms: Send + Sync {
     /// The system with the checks that the settings of a saved plan select; `None` if they are always the same.
     fn subject_of_plan(&self, _plan: &Source) -> Option<Subject> {
         None
+    }
+
+    /// Starts a thread for its runs.
+    ///
+    /// # Errors
+    /// If the system has no thread.
+    fn spawn(&self, builder: Builder, work: Box<dyn FnOnce() + Send>) -> std::io::Result<JoinHandle<()>> {
+        builder.spawn(work)
     }
 
     /// The real files that its runs read.

@@ -18,6 +18,7 @@ const MARKED_AFTER: Duration = Duration::from_secs(1);
 thread_local! {
     static BOOTS: Cell<Option<Copies>> = const { Cell::new(None) };
     static MARK: Cell<Option<(Time, Digest)>> = const { Cell::new(None) };
+    static IS_AUDIT: Cell<bool> = const { Cell::new(false) };
     /// The search stays with one boot while storms go through several.
     static SEARCHED: Cell<Option<Seed>> = const { Cell::new(None) };
 }
@@ -29,10 +30,30 @@ impl Scope {
     pub(crate) fn sharing() -> Scope {
         Scope(BOOTS.replace(Some(Copies::new(copies::USUAL))))
     }
+}
 
-    pub(crate) fn from_the_boot() -> Scope {
-        Scope(BOOTS.take())
+/// Until it is dropped, the runs of this thread verify earlier ones, and so take no shortcut.
+pub(crate) struct Audit {
+    _boots: Scope,
+    was_audit: bool,
+}
+
+impl Audit {
+    pub(crate) fn begin() -> Audit {
+        Audit { _boots: Scope(BOOTS.take()), was_audit: IS_AUDIT.replace(true) }
     }
+}
+
+impl Drop for Audit {
+    fn drop(&mut self) {
+        IS_AUDIT.set(self.was_audit);
+    }
+}
+
+/// Whether the present run verifies an earlier one. It has begun at its boot, and must use the safest way to run programs.
+#[must_use]
+pub fn is_audit() -> bool {
+    IS_AUDIT.get()
 }
 
 impl Drop for Scope {

@@ -4,6 +4,7 @@ use std::borrow::Cow;
 use std::io;
 use std::path::Path;
 use std::sync::Arc;
+use std::thread::{Builder, JoinHandle};
 
 use stormglass_core::disk::Disk;
 use stormglass_core::history::History;
@@ -223,6 +224,10 @@ impl RealPrograms for Tested {
         // A missing variable is reported when the plan is read.
         _ = variables::resolve(&mut params);
         Some(self.with_settings(&params))
+    }
+
+    fn spawn(&self, builder: Builder, work: Box<dyn FnOnce() + Send>) -> io::Result<JoinHandle<()>> {
+        stormglass_linux::visit::spawn(builder, work)
     }
 
     fn real_files(&self) -> Option<&'static dyn RealFiles> {

@@ -50,6 +50,7 @@ pub(crate) struct SystemSettings {
 impl SystemSettings {
     /// Reads the settings, and finds the programs and files that they name.
     pub(crate) fn read(params: &toml::Table) -> Result<SystemSettings, Problem> {
+        stormglass_linux::visit::share_heap();
         let settings = Settings::read(params)?;
         let test = settings.test.as_deref().map(TestCode::named).transpose()?;
         let scope = Scope::new(&settings.program);
