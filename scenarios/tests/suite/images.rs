@@ -20,6 +20,7 @@ mod stacks;
 mod suites;
 mod users;
 mod verdicts;
+mod waiting;
 mod advice;
 mod evidence;
 mod sabotage;

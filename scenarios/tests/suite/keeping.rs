@@ -266,3 +266,19 @@ fn a_minimized_plan_keeps_the_written_settings() {
     run(&folder, &replay, 1);
     assert!(read(&folder, "plan.toml").contains("heartbeat-interval = \"40ms\""));
 }
+
+#[test]
+fn the_first_file_that_keep_writes_guards_against_the_failure() {
+    let folder = tempdir().unwrap();
+    write(&folder, SCENARIO, RAFT);
+    let mut command = std::process::Command::new(env!("CARGO_BIN_EXE_stormglass"));
+    command.args(keep_line(&folder).split(' ')).current_dir(&folder).env("CARGO_PKG_NAME", "other");
+    let mut child = command.stdout(std::process::Stdio::null()).spawn().unwrap();
+    while !folder.path().join(KEPT).exists() {
+        assert!(child.try_wait().unwrap().is_none() || folder.path().join(KEPT).exists());
+        std::thread::yield_now();
+    }
+    child.kill().and_then(|()| child.wait()).unwrap();
+    run(&folder, "run --kept", 0);
+    shows(&folder, "keep --renew", 0, &[" renewed ", " measured it fail"]);
+}

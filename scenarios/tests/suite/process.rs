@@ -185,3 +185,15 @@ fn signalled(words: &[&str], keys: &str, signal: &str) -> (String, String) {
     assert_eq!(output.status.code(), Some(3), "{results}{error}");
     (results, error)
 }
+
+#[test]
+fn a_limit_of_time_says_what_it_has_left_out() {
+    let run = |scenarios: &[&str]| {
+        let output =
+            command(&[&["run", "--seeds=0..100000000", "--for=3s"], scenarios].concat()).output().unwrap();
+        (String::from_utf8(output.stdout).unwrap(), output.status.code())
+    };
+    let (results, code) = run(&["paxos/storm", "raft/storm"]);
+    assert!(results.contains("paxos/storm: the limit of time has left out 9"), "{results}");
+    assert!(code == Some(3) && results.contains("1 of 2 scenarios were not started"), "{results}");
+}

@@ -7,6 +7,7 @@ use std::thread;
 
 use clap::builder::TypedValueParser;
 use clap::{Arg, Args, Command};
+use stormglass_core::time::Duration;
 use stormglass_files::Override;
 pub use stormglass_runner::seeds::seeds;
 
@@ -73,4 +74,10 @@ where
 /// The number of cores.
 pub(crate) fn cores() -> usize {
     thread::available_parallelism().map_or(1, NonZero::get)
+}
+
+/// Parses a limit of real time.
+pub(crate) fn time(text: &str) -> Result<Duration, String> {
+    let time = text.parse::<Duration>().map_err(|error| error.to_string())?;
+    if time.is_zero() { Err("this needs some time".to_owned()) } else { Ok(time) }
 }

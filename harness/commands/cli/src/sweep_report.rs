@@ -190,6 +190,21 @@ impl SweepReport<'_> {
         Ok(())
     }
 
+    /// Prints the table of a resilience report to standard error and writes its page, while the other runs go on. The report shows both again.
+    pub(crate) fn announce_cells(&self, result: &SweepResult) {
+        const UNFINISHED: &str = "The cells are complete. The verdict follows after the tries and the storms";
+        let Some(surveyed) = self.pages().surveyed(result) else { return };
+        let mut text = format!("\n{}\n\n", surveyed.text_of_cells());
+        // If the page cannot be written, the report says so.
+        #[cfg(feature = "report")]
+        if let Some(Ok(file)) =
+            self.options.html.as_ref().map(|it| overview::write_unfinished(it, UNFINISHED, surveyed))
+        {
+            text += &format!(" report   {}\n\n", file.display());
+        }
+        notice(&format!("{text}{UNFINISHED}; Ctrl-C ends them, and prints the report."));
+    }
+
     /// Prints one result while others still run, if the format allows that. Returns whether it does.
     ///
     /// # Errors

@@ -17,7 +17,7 @@ use crate::invocation::Caller;
 use crate::library::Loaded;
 use crate::minimizing::announcement;
 use crate::progress::SweepProgress;
-use crate::stop::Stoppable;
+use crate::stop::{self, Stoppable};
 use crate::sweep_report::SweepResult;
 
 /// How many kinds of failures of one scenario are printed at once.
@@ -53,19 +53,20 @@ pub(crate) fn run_all(
     jobs: usize,
     stoppable: &Stoppable,
 ) -> Result<Vec<SweepResult>, UsageError> {
-    Runner { until, jobs, stoppable, observe: None, announces: None, explain: None }.run(sweeps)
+    Runner { until, jobs, stoppable, observe: None, announces: None, explain: None, cells: None }.run(sweeps)
 }
 
 /// As [`run_all`], but prints each new kind of failure to standard error as soon as it is found. A costly sweep pauses at its first failure for
-/// `explain`, if seeds are left.
+/// `explain`, if seeds are left. `cells` gets a resilience report as soon as its cells are complete, if more is to run.
 pub(crate) fn run_announcing(
     sweeps: Vec<PreparedSweep>,
     (until, jobs): (Until, usize),
     stoppable: &Stoppable,
     caller: &Caller,
-    explain: Option<Explain<'_>>,
+    (explain, cells): (Option<Explain<'_>>, Announce<'_>),
 ) -> Result<Vec<SweepResult>, UsageError> {
-    Runner { until, jobs, stoppable, observe: None, announces: Some(caller), explain }.run(sweeps)
+    Runner { until, jobs, stoppable, observe: None, announces: Some(caller), explain, cells: Some(cells) }
+        .run(sweeps)
 }
 
 /// As [`run_all`]. `observe` gets the index of a sweep with each of its reports, in order of seed.
@@ -76,10 +77,13 @@ pub(crate) fn run_observed(
     stoppable: &Stoppable,
     observe: &mut dyn FnMut(usize, &Report),
 ) -> Result<Vec<SweepResult>, UsageError> {
-    Runner { until, jobs, stoppable, observe: Some(observe), announces: None, explain: None }.run(sweeps)
+    Runner { until, jobs, stoppable, observe: Some(observe), announces: None, explain: None, cells: None }
+        .run(sweeps)
 }
 
 type Observer<'a> = &'a mut dyn FnMut(usize, &Report);
+
+pub(crate) type Announce<'a> = &'a dyn Fn(&SweepResult);
 
 pub(crate) type Explain<'a> = &'a dyn Fn(&SweepResult) -> Result<(), UsageError>;
 
@@ -92,6 +96,7 @@ struct Runner<'a> {
     /// If it is set, each new kind of failure is printed at once, with a command line of this caller.
     announces: Option<&'a Caller>,
     explain: Option<Explain<'a>>,
+    cells: Option<Announce<'a>>,
 }
 
 impl Runner<'_> {
@@ -105,7 +110,7 @@ impl Runner<'_> {
         }
         let mut results = Vec::new();
         for PreparedSweep { loaded, case, mut seeds, survey } in sweeps {
-            let surveys = survey.is_some();
+            let (surveys, is_selected) = (survey.is_some(), matches!(survey, Some(Extent::Named(_))));
             if self.stoppable.requested() {
                 break;
             }
@@ -133,11 +138,17 @@ impl Runner<'_> {
             result.written_name.clone_from(&loaded.written_name);
             if let Some(extent) = survey {
                 let (name, stop) = (&loaded.scenario.name, Some(self.stoppable.flag()));
-                let is_selected = matches!(extent, Extent::Named(_));
                 let mut each = |so_far: &Resilience, report| {
                     result.tally.add(report, &loaded.scenario.expect);
                     announce_new(&result.tally, Some(so_far));
                     resilience::news(so_far).iter().for_each(|it| announce(&format!("{name}: {it}")));
+                    let has_storms = result.tally.violated == 0 && loaded.scenario.nemesis.is_some();
+                    let (done, has_cells) =
+                        (so_far.experiments.len(), !is_selected && so_far.until_last_cell > 1);
+                    if has_cells && done == so_far.until_last_cell && (done < so_far.planned || has_storms) {
+                        result.resilience = Some(so_far.clone());
+                        self.cells.inspect(|announce| announce(&result));
+                    }
                 };
                 let surveyed = Surveying { name, case: &case, extent, jobs: self.jobs, stop }.run(&mut each);
                 result.resilience = surveyed.map_err(|problem| loaded.error(&problem))?;
@@ -197,6 +208,9 @@ impl Runner<'_> {
             }
             result.tally.skipped = count.saturating_sub(result.tally.runs);
             progress.add(&result.tally);
+            if stop::is_out_of_time() {
+                result.settle_for_less(is_selected);
+            }
             // Its boots are needed only for a failure, and those of many scenarios would take too much memory.
             if result.is_expected() || results.iter().any(|it: &SweepResult| it.case.is_some()) {
                 result.case = None;

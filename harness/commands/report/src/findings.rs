@@ -159,6 +159,14 @@ impl Findings {
         self
     }
 
+    /// The same for a sweep that goes on, as this sentence says. What its runs lack may be left to the others.
+    #[must_use]
+    pub fn unfinished(mut self, text: &str) -> Findings {
+        self.list.retain(|it| !it.is_reason() || it.first_seed.is_some());
+        self.outcome = if self.outcome == Outcome::Violated { self.outcome } else { Outcome::Unknown };
+        self.with([Finding::new(Class::Undecided, "interrupted", text.to_owned())])
+    }
+
     /// The same with entries of `known` for this kind of project.
     #[must_use]
     pub fn written_in(mut self, target: Target) -> Findings {

@@ -20,7 +20,7 @@ use crate::minimizing::{Minimizer, command_to_continue};
 use crate::output::print;
 use crate::single_run::SingleRun;
 use crate::{files, plan_file};
-use forms::{Exact, Keeper};
+use forms::{Exact, Keeper, Summary};
 
 /// How and where a failure is kept.
 pub struct Keeping<'k> {
@@ -62,6 +62,7 @@ impl Keeping<'_> {
         let suffix = experiment.as_ref().map_or_else(|| seed.to_string(), |(name, _)| name.replace('/', "-"));
         let file = self.choose_file(&run.scenario.name, &suffix, &title)?;
         let replay = caller.line_for("replay", &file);
+        let grows = !forms::has_forms(&file);
         // An experiment has one fault already.
         let (text, digest, page) = if let Some((_, plan)) = &experiment {
             let page = failure_page(&Failure::new(&run.scenario, &report, &replay));
@@ -86,13 +87,11 @@ impl Keeping<'_> {
                 ))
             };
             let best = run.file_in(&failures_folder(), seed);
-            let minimized = self.minimizer.run(run, seed, &check, &best)?.ok_or_else(no_plan)?.minimized;
-            if minimized.ended == EndReason::Stopped {
-                print(
-                    out,
-                    &format!("stopped, and nothing was kept\n keep     {}", caller.line_for("keep", &best)),
-                )?;
-                return Ok(ExitStatus::Undecided);
+            let also = grows.then_some((&*file, &*title));
+            let minimized =
+                self.minimizer.run_keeping(run, (seed, &check), &best, also)?.ok_or_else(no_plan)?.minimized;
+            if minimized.ended == EndReason::Stopped && !grows {
+                return Summary::Stopped.print("", out);
             }
             let command_to_continue = command_to_continue(&minimized, &replay, effort);
             let failure = Failure {
@@ -124,7 +123,7 @@ impl Keeping<'_> {
         let summary = Exact { kept, origin, text, digest: Some(digest) }.save_with_forms(
             self.minimizer,
             &file,
-            run.file.is_some(),
+            (run.file.is_some(), grows),
         )?;
         print(out, &page)?;
 

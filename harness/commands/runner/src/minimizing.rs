@@ -100,18 +100,18 @@ pub fn minimize(
     effort: Effort,
     jobs: usize,
 ) -> Result<Option<Minimized>, Problem> {
-    minimize_saving(case, seed, check, (effort, jobs), None)
+    minimize_saving(case, seed, check, (effort, jobs), &[])
 }
 
-/// `saving` is the file for the best plan so far, with the comment that begins it.
+/// `saving` has the files for the best plan so far, each with the comment that begins it.
 fn minimize_saving(
     case: &Case,
     seed: Seed,
     check: &str,
     (effort, jobs): (Effort, usize),
-    saving: Option<(&Path, &str)>,
+    saving: &[(&Path, &str)],
 ) -> Result<Option<Minimized>, Problem> {
-    let place = saving.map(|(file, _)| format!(", saved in {}", file.display())).unwrap_or_default();
+    let place = saving.last().map(|(file, _)| format!(", saved in {}", file.display())).unwrap_or_default();
     let progress = progress::Steady::new(LONG, format!("minimizing for `{check}`"));
     let watch = |Progress { spent, best, .. }: Progress| {
         let (operations, faults, span) =
@@ -121,8 +121,8 @@ fn minimize_saving(
         progress.show(text);
     };
     // If the file cannot be written, saving the result reports it.
-    let save = saving.map(|(file, title)| {
-        move |plan: &str| {
+    let save = (!saving.is_empty()).then_some(|plan: &str| {
+        for (file, title) in saving {
             drop(files::replace_quickly(file, &format!("{title}{}\n#\n{plan}", plan_file::UNFINISHED)));
         }
     });
@@ -168,6 +168,17 @@ impl Minimizer<'_> {
         check: &str,
         file: &Path,
     ) -> Result<Option<MinimizedRun>, UsageError> {
+        self.run_keeping(run, (seed, check), file, None)
+    }
+
+    /// The same, but the `kept` file has the best plan so far too, below its own title.
+    pub(crate) fn run_keeping(
+        &self,
+        run: &SingleRun,
+        (seed, check): (Seed, &str),
+        file: &Path,
+        kept: Option<(&Path, &str)>,
+    ) -> Result<Option<MinimizedRun>, UsageError> {
         if check == ALERTS {
             let replay = &run.replay;
             return Err(UsageError::new(format!(
@@ -175,8 +186,8 @@ impl Minimizer<'_> {
             )));
         }
         let title = format!("# Minimized from {}, seed {seed}: {check}: ", run.scenario.name);
-        let minimized =
-            minimize_saving(&run.case, run.seed, check, (self.effort, self.jobs), Some((file, &title)));
+        let saving = Vec::from_iter([(file, &*title)].into_iter().chain(kept));
+        let minimized = minimize_saving(&run.case, run.seed, check, (self.effort, self.jobs), &saving);
         let Some(minimized) = minimized.map_err(|problem| run.error(&problem))? else { return Ok(None) };
         let saved = plan_file::save(file, &plan_file::minimized(&run.case, &title, seed, &minimized))
             .map(|()| file.to_owned());

@@ -2,9 +2,12 @@
 
 use std::env::VarError;
 use std::ops::{ControlFlow, Range};
+use std::sync::atomic::{AtomicBool, Ordering};
+use std::time::Instant;
 
 use stormglass_core::finding::Note;
 use stormglass_core::random::Seed;
+use stormglass_core::time::Duration;
 use stormglass_core::verdict::Violation;
 use stormglass_explore::known_entry::Target;
 use stormglass_explore::shrink::Effort;
@@ -26,6 +29,8 @@ use crate::sweeping::{Sweeping, Until};
 
 /// A test shows this many findings that leave its verdict alone.
 const MOST_SHOWN: usize = 20;
+/// This variable limits the real time of each sweep.
+const TIME: &str = "STORMGLASS_TIME";
 
 /// Adds checks to the case of a scenario.
 pub type Extend<'t> = &'t dyn Fn(Case, &Scenario) -> Case;
@@ -145,6 +150,7 @@ impl TestSweep<'_> {
 
     /// Runs the seeds until the result is certain.
     fn swept(&self, scenario: &Scenario, seeds: Range<u64>, enough: u64) -> Result<Tally, String> {
+        let is_over = limit_of_time()?;
         let subject = self.registry.get(&scenario.system);
         let subject = subject.ok_or_else(|| format!("no system `{}` is registered", scenario.system))?;
         let wrong = |problem: Problem| format!("scenario `{}`: {problem}", scenario.name);
@@ -159,18 +165,33 @@ impl TestSweep<'_> {
         if scenario.expect.is_ok() && checked_after.is_none() {
             progress.estimate(&sweep, case.is_costly());
         }
+        let (count, is_cut) = (sweep.seeds.end - sweep.seeds.start, AtomicBool::new(false));
         let mut show = |tally: &mut Tally| {
             progress.show(&scenario.name, tally);
-            ControlFlow::Continue(())
+            is_cut.store(tally.runs > 0 && is_over(), Ordering::Relaxed);
+            if is_cut.load(Ordering::Relaxed) { ControlFlow::Break(()) } else { ControlFlow::Continue(()) }
         };
         if let Some(extent) = Extent::beside_storms(scenario, &case, sweep.seeds.end - sweep.seeds.start)
             .filter(|_| variable("STORMGLASS_SEED") == Ok(None))
         {
-            let surveying = Surveying { name: &scenario.name, case: &case, extent, jobs: 1, stop: None };
-            surveying.run(&mut |_, report| tally.add(report, &scenario.expect)).map_err(wrong)?;
+            let surveying =
+                Surveying { name: &scenario.name, case: &case, extent, jobs: 1, stop: Some(&is_cut) };
+            let mut each = |_: &_, report| {
+                tally.add(report, &scenario.expect);
+                is_cut.store(is_over(), Ordering::Relaxed);
+            };
+            let surveyed = surveying.run(&mut each).map_err(wrong)?;
+            tally.skipped = surveyed.map_or(0, |it| (it.planned - it.experiments.len()) as u64);
         }
-        let until = Until { found: true, violated: true, checked_after };
-        Sweeping::new(scenario, &case, sweep, until).run(&mut tally, &mut show).map_err(wrong)?;
+        let (until, experiments) = (Until { found: true, violated: true, checked_after }, tally.runs);
+        if !is_cut.load(Ordering::Relaxed) {
+            Sweeping::new(scenario, &case, sweep, until).run(&mut tally, &mut show).map_err(wrong)?;
+        }
+        let left = count - (tally.runs - experiments);
+        if is_cut.load(Ordering::Relaxed) && left > 0 && tally.violated == 0 {
+            notice(&format!("note: {}: {TIME} has left out {left} of {count} seeds", scenario.name));
+            tally.skipped += if scenario.expect.is_ok() { 0 } else { left };
+        }
         advise(scenario, &case.remarks());
         Ok(tally)
     }
@@ -225,6 +246,15 @@ pub fn effort() -> Result<Effort, String> {
     let effort =
         text.map(|text| text.parse::<Effort>().map_err(|error| format!("STORMGLASS_EFFORT: {error}")));
     effort.unwrap_or(Ok(Effort::DEFAULT))
+}
+
+/// Begins the time that the environment gives a sweep. The function tells whether it is over.
+#[allow(clippy::disallowed_methods, reason = "people wait in real time")]
+fn limit_of_time() -> Result<impl Fn() -> bool, String> {
+    let limit =
+        variable(TIME)?.map(|text| text.parse::<Duration>().map_err(|error| format!("{TIME}: {error}")));
+    let (limit, began) = (limit.transpose()?, Instant::now());
+    Ok(move || limit.is_some_and(|it| began.elapsed().as_nanos() >= it.as_nanos().into()))
 }
 
 /// The value of an environment variable, if it is set.

@@ -17,6 +17,7 @@ mod image;
 mod installed;
 mod layout;
 mod listings;
+pub mod looked_up;
 mod locks;
 mod names;
 mod records;

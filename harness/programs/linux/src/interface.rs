@@ -51,8 +51,8 @@ pub struct Config {
 #[derive(Clone, Debug)]
 #[non_exhaustive]
 pub struct HostConfig {
-    /// Whether every call is a stop of ptrace, even where the supervisor could visit the program.
-    pub is_audited: bool,
+    /// After how many calls the supervisor visits a program, if it can. Earlier, the faults for its pages would cost more than the visits save.
+    pub visits_after: Option<u32>,
     /// Commands start as this user, and it owns the files that the machine begins with.
     pub user: User,
     /// The user, the group and the permissions of those installed files and folders that have their own.
@@ -187,7 +187,7 @@ impl Config {
             limits: Limits::default(),
             traces_calls: false,
             host: HostConfig {
-                is_audited: false,
+                visits_after: Some(1_000),
                 user: User { id: USER, group: USER, ..User::default() },
                 attributes: BTreeMap::new(),
                 folders: Vec::new(),

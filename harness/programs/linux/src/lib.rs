@@ -48,7 +48,7 @@ pub use calls::reference_page;
 #[doc(hidden)]
 pub use debugger::{Debuggee, Halt};
 #[doc(hidden)]
-pub use fs::{FileDetails, ImageDetails, SpecialFile, is_extended_attribute};
+pub use fs::{FileDetails, ImageDetails, SpecialFile, is_extended_attribute, looked_up};
 pub use fs::{Listings, SharedFiles, Snapshot, is_visible, paths_on, save_files};
 pub use interface::{
     Command, Config, Exit, Failure, Host, Job, Limits, Notice, Requirement, Step, Stream, ThreadCounts,

@@ -63,7 +63,7 @@ impl Machine {
     #[doc(hidden)]
     pub fn boot_with(config: Config, host: &mut Host<'_>, shared: SharedFiles) -> Result<Machine, Failure> {
         let mut tracer = Tracer::new()?;
-        tracer.allows_visits = !config.host.is_audited;
+        tracer.visits_after = config.host.visits_after;
         let fs = FileSystem::boot(&config, host.disk, host.wall.as_nanos() as Nanos, shared)?;
         let elapsed = host.elapsed.as_nanos() as Nanos;
         // Some programs subtract from the monotonic clock, or take 0 for "never". A host has run for a while before its first boot here.

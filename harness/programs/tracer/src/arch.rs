@@ -23,7 +23,7 @@ pub(crate) use debugging::{BREAK, Frame, after_special, from_gdb, to_gdb};
 pub use debugging::{GDB_DESCRIPTION, GDB_INSTRUCTION_POINTER};
 pub(crate) use effects::{Counting, Effects, OVERFLOW_FLAGS, Place};
 pub(crate) use instructions::{
-    CONTEXT, PATTERNS, PAUSE, TRAP, Trapped, can_step, execute_trapped, must_trap, read_counter,
+    CONTEXT, PATTERNS, PAUSE, TRAP, Trapped, can_step, execute_trapped, must_trap, trap_at,
 };
 pub use layouts::{EPOLL_EVENT_SIZE, Stat, decode_epoll_event, encode_epoll_event};
 #[doc(hidden)]

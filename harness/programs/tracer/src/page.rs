@@ -93,8 +93,8 @@ impl Clock {
 pub struct Tracer {
     pub(crate) pages: File,
     clock: NonNull<Clock>,
-    /// Whether the supervisor may visit these programs. Otherwise each call is a stop of ptrace.
-    pub allows_visits: bool,
+    /// After how many stops the supervisor [visits](crate::visit) a program. With `None`, each call is a stop of ptrace.
+    pub visits_after: Option<u32>,
     _pin: Rc<Pin>,
 }
 
@@ -119,7 +119,7 @@ impl Tracer {
         Ok(Tracer {
             clock: clock.map_err(failed)?.cast(),
             pages,
-            allows_visits: true,
+            visits_after: None,
             _pin: Pin::this_thread(),
         })
     }

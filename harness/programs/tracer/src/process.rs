@@ -32,8 +32,8 @@ pub(crate) struct Process {
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Status {
     Call,
-    /// It has executed a rewritten `rdtsc`, whose result is still missing.
-    Counter,
+    /// It has come to a rewritten trap, which had these bytes.
+    Trap([u8; 3]),
     Signal(i32),
 }
 

@@ -123,7 +123,7 @@ impl Thread {
                     }
                     stop => return self.restore_lifted().map(|()| stop),
                 },
-                Status::Counter => match arch::read_counter(&mut self.registers, tracer.clock()) {
+                Status::Trap(trap) => match self.execute_trap(Some(trap), tracer) {
                     Trapped::Yields => return Ok(Stop::Yield),
                     _ => continue,
                 },
@@ -140,20 +140,24 @@ impl Thread {
                     false => continue,
                 }
             }
-            let memory = self.memory();
-            match arch::execute_trapped(&mut self.registers, memory, fault, tracer.clock()) {
+            let trap = arch::trap_at(&self.registers, self.memory(), fault);
+            match self.execute_trap(trap, tracer) {
                 Trapped::No if self.follow_generated(fault)? => {}
                 Trapped::No => return Ok(Stop::Fault(fault)),
-                Trapped::Paused(address) => {
-                    let (is_timed, must_stop) = tracer.clock().pause();
-                    self.process.pauses.borrow_mut().count(self.memory(), address, is_timed || must_stop);
-                    if must_stop {
-                        return Ok(Stop::Yield);
-                    }
-                }
                 Trapped::Yields => return Ok(Stop::Yield),
-                Trapped::Continues => {}
+                Trapped::Continues | Trapped::Paused(_) => {}
             }
+        }
+    }
+
+    fn execute_trap(&mut self, trap: Option<[u8; 3]>, tracer: &Tracer) -> Trapped {
+        match arch::execute_trapped(&mut self.registers, trap, tracer.clock()) {
+            Trapped::Paused(address) => {
+                let (is_timed, must_stop) = tracer.clock().pause();
+                self.process.pauses.borrow_mut().count(self.memory(), address, is_timed || must_stop);
+                if must_stop { Trapped::Yields } else { Trapped::Continues }
+            }
+            other => other,
         }
     }
 
@@ -319,7 +323,7 @@ impl Thread {
                 Status::Signal(libc::SIGSEGV) => {
                     return Err(Error::Other("use the shared page", Errno::EFAULT));
                 }
-                Status::Signal(_) | Status::Counter => {}
+                Status::Signal(_) | Status::Trap(_) => {}
             }
         }
     }

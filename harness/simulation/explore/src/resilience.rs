@@ -1,5 +1,6 @@
 //! What a survey has found out about a stack of services. Reports only format it.
 
+use serde::{Deserialize, Serialize};
 use stormglass_core::random::Seed;
 use stormglass_core::time::{Duration, Time};
 use stormglass_core::verdict::Verdict;
@@ -69,7 +70,7 @@ pub struct Experiment {
     pub story: Vec<(Time, String)>,
 }
 
-#[derive(Clone, Debug, PartialEq, Eq)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub enum ExperimentKind {
     /// It has no fault.
     Calm,
@@ -81,7 +82,7 @@ pub enum ExperimentKind {
     Try,
 }
 
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 pub enum ServiceFault {
     Killed,
     CutOff,

@@ -49,10 +49,12 @@ pub fn start_survey(case: &Case) -> Running<Resilience> {
 
 fn begin(case: &Case) -> Result<Resilience, Problem> {
     let begun = case.surveyed.as_ref().and_then(|it| it.survey.begin(&Bench(case, 0, Scrutiny::Patient)));
-    begun.ok_or_else(|| {
-        Problem::new("", "the run without faults has ended too early for a resilience report")
-            .help("`--seeds 1` shows why")
-    })
+    begun.ok_or_else(too_early)
+}
+
+fn too_early() -> Problem {
+    Problem::new("", "the run without faults has ended too early for a resilience report")
+        .help("`--seeds 1` shows why")
 }
 
 /// The indexes of the experiments with this name, and of those whose names continue it after a slash.
@@ -77,7 +79,8 @@ pub fn seed_named(case: &Case, name: &str) -> Result<Seed, Problem> {
 }
 
 pub(crate) fn names(case: &Case) -> Result<Vec<String>, Problem> {
-    if has_survey(case) { Ok(case.on_own_thread(|| begin(case))?.names) } else { Err(no_survey()) }
+    let survey = &case.surveyed.as_ref().ok_or_else(no_survey)?.survey;
+    case.on_own_thread(|| survey.names(&Bench(case, 0, Scrutiny::Patient))).ok_or_else(too_early)
 }
 
 /// The name of the experiment with this seed, if it is one.

@@ -92,6 +92,13 @@ pub fn with_timeline(case: &Case, mut report: Report) -> Report {
         return report;
     }
     let tracing = repeat::tracing(report.stats.events, report.verdict.violation().and_then(|it| it.at));
+    if crate::survey::is_experiment(report.seed) {
+        let again = audit::verified(&SeedOf(case, report.seed), report.clone(), tracing);
+        return again.map_or_else(
+            |_| report.clone(),
+            |again| Report { diagnosis: report.diagnosis.clone(), ..again },
+        );
+    }
     match run_catching_panics(&SeedOf(case, report.seed), tracing) {
         Ok(again) if again.digest == report.digest => {
             Report { trace: None, diagnosis: report.diagnosis, ..again }

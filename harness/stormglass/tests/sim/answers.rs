@@ -4,7 +4,6 @@ use std::path::Path;
 use std::process::Command;
 
 use stormglass::async_nodes::Journal;
-use stormglass::plan::builder::FaultTime;
 use stormglass::plan::fault::{SlowDisk, Target};
 use stormglass::plan::latency::Latency;
 use stormglass::plan::nemesis::Profile;
@@ -168,8 +167,8 @@ fn a_kept_failure_whose_plan_ends_before_a_longer_promise_still_fails() {
     assert!(mended.contains("1 passed") && !mended.contains("warning"), "{mended}");
 }
 
-/// The server syncs once for each request. After a slow sync it needs this many seconds, and it has promised one.
-fn after_a_slow_sync(fault: FaultTime, needs: u64) -> Sim {
+/// The disk is slow for `lasts` seconds. The server syncs once for each request. After a slow sync it needs this many seconds, and it has promised one.
+fn after_a_slow_sync(lasts: u64, needs: u64) -> Sim {
     let mut sim = Sim::new();
     let server = sim.node(async move |cx| {
         let (mut journal, _) = Journal::open(&cx, "requests").await.unwrap();
@@ -187,7 +186,7 @@ fn after_a_slow_sync(fault: FaultTime, needs: u64) -> Sim {
     sim.recovers_within(Duration::from_secs(1));
     sim.faults(Profile::Calm);
     let slow = SlowDisk { target: Target::All, sync: Latency::Constant(Duration::from_secs(4)) };
-    let fault = fault.inject(slow);
+    let fault = TimedFault::at(Duration::from_secs(2)).lasts(Duration::from_secs(lasts)).inject(slow);
     sim.scenario(move |it| {
         let phases = Phases { finish: Duration::from_secs(12), ..it.phases };
         Scenario { nemesis: None, phases, ..it }.seeds(4).fault(fault)
@@ -197,9 +196,8 @@ fn after_a_slow_sync(fault: FaultTime, needs: u64) -> Sim {
 
 #[test]
 fn the_time_to_recover_begins_when_the_last_slow_sync_has_ended() {
-    let early = || TimedFault::at(Duration::from_secs(2)).lasts(Duration::from_secs(1));
-    let to_the_end = || TimedFault::at(Duration::from_secs(2));
-    after_a_slow_sync(early(), 0).run();
-    after_a_slow_sync(to_the_end(), 0).run();
-    assert_contains(&failure(after_a_slow_sync(to_the_end(), 60)), &["VIOLATED"]);
+    // The longer fault ends with the chaos phase.
+    after_a_slow_sync(1, 0).run();
+    after_a_slow_sync(19, 0).run();
+    assert_contains(&failure(after_a_slow_sync(19, 60)), &["VIOLATED"]);
 }

@@ -12,7 +12,7 @@ use super::{run, write};
 const INPUTS: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/../snapshots/inputs/stack");
 const COMPOSE: &str = include_str!("../../../../snapshots/inputs/stack/compose.yaml");
 
-fn stack() -> TempDir {
+pub(super) fn stack() -> TempDir {
     let (folder, library) = (tempdir().unwrap(), python_library());
     for file in fs::read_dir(INPUTS).unwrap().map(Result::unwrap) {
         fs::copy(file.path(), folder.path().join(file.file_name())).unwrap();

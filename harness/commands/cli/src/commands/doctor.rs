@@ -40,7 +40,7 @@ impl Doctor {
         match stormglass_programs::visit::obstacle() {
             None => print(out, "ok       fast system calls, without a switch of processes")?,
             Some(why) => {
-                print(out, &format!("slow     every system call uses ptrace, with the same results: {why}"))?
+                print(out, &format!("slow     every system call uses ptrace, with the same results: {why}"))?;
             }
         }
         if cfg!(all(target_os = "linux", target_arch = "x86_64")) {

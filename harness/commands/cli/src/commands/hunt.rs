@@ -43,7 +43,7 @@ pub(crate) struct Hunt {
     /// Name a scenario, or give the path of a scenario file or a Compose file
     scenario: String,
     /// Search and minimize for this long, such as 90s, 10m or 8h
-    #[arg(long = "for", value_name = "TIME", value_parser = time, help_heading = "Execution options")]
+    #[arg(long = "for", value_name = "TIME", value_parser = crate::args::time, help_heading = "Execution options")]
     time: Duration,
     /// Change a value of the scenario, such as cluster.nodes=5. You can repeat this option
     #[arg(long, value_name = "KEY=VALUE", help_heading = "Scenario options")]
@@ -56,11 +56,6 @@ pub(crate) struct Hunt {
     /// Save the plans and the state of the hunt in this folder [default: one for this scenario in target/hunts]
     #[arg(long, value_name = "FOLDER", help_heading = "Output options")]
     output: Option<PathBuf>,
-}
-
-fn time(text: &str) -> Result<Duration, String> {
-    let time = text.parse::<Duration>().map_err(|error| error.to_string())?;
-    if time.is_zero() { Err("a hunt needs some time".to_owned()) } else { Ok(time) }
 }
 
 impl Hunt {

@@ -3,6 +3,7 @@
 use std::io::Write;
 
 use clap::Args;
+use stormglass_core::time::Duration;
 use stormglass_explore::keep::Origin;
 use stormglass_explore::shrink::Effort;
 use stormglass_files::Override;
@@ -13,7 +14,7 @@ use crate::app::App;
 use crate::args::{Jobs, RunId};
 use crate::exit::{ExitStatus, UsageError};
 use crate::minimizing::Minimizer;
-use crate::{kept, single_run};
+use crate::{kept, single_run, stop};
 
 /// Minimize a failure, and keep it as a regression test
 ///
@@ -64,10 +65,14 @@ pub(crate) struct Keep {
     /// Spend this multiple of the default work on minimizing and on the forms. The word `more` means ten times the default
     #[arg(long, value_name = "EFFORT", help_heading = "Minimizing options")]
     effort: Option<Effort>,
+    /// End after this time, such as 90s or 10m, with the best file so far
+    #[arg(long = "for", value_name = "TIME", value_parser = crate::args::time, help_heading = "Execution options")]
+    time: Option<Duration>,
 }
 
 impl Keep {
     pub(crate) fn execute(&self, app: &App, out: &mut dyn Write) -> Result<ExitStatus, UsageError> {
+        self.time.into_iter().for_each(stop::limit_time);
         let effort = self.effort.unwrap_or_default();
         let minimizer = Minimizer { caller: app.console().caller, effort, jobs: self.jobs.get() };
         let named = self

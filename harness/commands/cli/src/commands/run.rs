@@ -8,6 +8,7 @@ use std::ops::Range;
 
 use clap::Args;
 use stormglass_core::random::Seed;
+use stormglass_core::time::Duration;
 use stormglass_core::verdict::{Undecided, Verdict};
 use stormglass_explore::Searching;
 use stormglass_explore::logging::Directives;
@@ -21,7 +22,7 @@ use stormglass_runner::alerts::{INSTALL, Promtool};
 use stormglass_runner::surveying::Extent;
 
 use crate::app::App;
-use crate::args::{Jobs, seeds};
+use crate::args::{Jobs, seeds, time};
 use crate::exit::{ExitStatus, UsageError};
 use crate::library::Loaded;
 use crate::output::{Output, count, notice, print};
@@ -68,6 +69,9 @@ pub(crate) struct Run {
     experiments: Vec<String>,
     #[command(flatten)]
     jobs: Jobs,
+    /// End after this time, such as 90s or 10m, and say what was left out. The result is undecided if a scenario, a cell or a claim has not been tested by then
+    #[arg(long = "for", value_name = "TIME", value_parser = time, conflicts_with_all = ["kept", "tests"], help_heading = "Execution options")]
+    time: Option<Duration>,
     #[command(flatten)]
     report: ReportOptions,
     /// Run on this engine: madsim, turmoil, tokio, or all [default: the engine of the scenario, or the kernel]
@@ -99,6 +103,7 @@ impl Run {
 
     pub(crate) fn execute(&self, app: &App, out: &mut dyn Write) -> Result<ExitStatus, UsageError> {
         self.check_options()?;
+        self.time.into_iter().for_each(stop::limit_time);
 
         // Everything is loaded before the first run, so that a typo does not end a long sweep.
         let mut sweeps = if self.kept { Vec::new() } else { self.prepare(app)? };
@@ -143,7 +148,14 @@ impl Run {
             false => {
                 let explain = |result: &SweepResult| report.announce_first_failure(result);
                 let explain = self.report.shrinks().then_some(&explain as _);
-                run_announcing(sweeps, (until, self.jobs.get()), &stoppable, app.console().caller, explain)?
+                let cells = |result: &SweepResult| report.announce_cells(result);
+                run_announcing(
+                    sweeps,
+                    (until, self.jobs.get()),
+                    &stoppable,
+                    app.console().caller,
+                    (explain, &cells),
+                )?
             }
         };
         let stopped = stoppable.requested();
@@ -156,11 +168,13 @@ impl Run {
         }
         let report = SweepReport { stopped: stopped.then_some(scenarios), ..report };
         report.print(&side_failures, &results[printed..], out)?;
+        notes.extend(results.iter().filter_map(|it| it.left_out.clone()));
         self.print_notes(&notes, out)?;
         if !self.is_tour() {
             results.iter().for_each(SweepResult::print_remarks);
         }
-        let status = exit_status(&results, least, stopped || results.is_empty() && !self.kept);
+        let is_cut = stopped && (!stop::is_out_of_time() || results.len() < scenarios);
+        let status = exit_status(&results, least, is_cut || results.is_empty() && !self.kept);
         if is_shipped_tour && status == ExitStatus::Ok {
             tour::print_next_steps(app, out)?;
         }

@@ -4,7 +4,7 @@ use std::path::{Path, PathBuf};
 
 use stormglass_report::needs::beyond_promise;
 use stormglass_report::overview::{Overview, Sweep};
-use stormglass_report::resilience;
+use stormglass_report::resilience::{self, Surveyed};
 
 use super::failures::{FailurePages, OVERVIEW};
 use super::result::SweepResult;
@@ -55,6 +55,17 @@ pub(super) fn write(
         overview.add(sweep);
     }
     Ok((write_page(folder.join(OVERVIEW), &overview.html())?, reports))
+}
+
+/// Writes the page of a resilience report whose verdict is still open.
+pub(super) fn write_unfinished(
+    folder: &Path,
+    note: &str,
+    mut surveyed: Surveyed<'_>,
+) -> Result<PathBuf, UsageError> {
+    surveyed.findings = surveyed.findings.unfinished(note);
+    let page = resilience::html(&format!("Resilience of {}", surveyed.name), note, &[surveyed]);
+    write_page(folder.join("resilience.html"), &page)
 }
 
 fn write_page(file: PathBuf, html: &str) -> Result<PathBuf, UsageError> {

@@ -13,6 +13,16 @@ impl Surveyed<'_> {
     /// There is no newline at the end.
     #[must_use]
     pub fn text(&self) -> String {
+        self.first_parts(usize::MAX)
+    }
+
+    /// The parts that are complete when the cells have ended.
+    #[must_use]
+    pub fn text_of_cells(&self) -> String {
+        self.first_parts(2)
+    }
+
+    fn first_parts(&self, count: usize) -> String {
         let list = |lines: &[String]| Vec::from_iter(lines.iter().map(|it| format!(" {it}"))).join("\n");
         let (rows, resilience) = (self.rows(), self.resilience);
         let single_points = self.single_points_or_none();
@@ -29,6 +39,7 @@ impl Surveyed<'_> {
         ];
         let parts = parts
             .into_iter()
+            .take(count)
             .filter(|(_, text)| !text.is_empty())
             .map(|(title, text)| format!("{title}\n{text}"));
         format!("resilience report of {}\n\n{}", self.name, Vec::from_iter(parts).join("\n\n"))

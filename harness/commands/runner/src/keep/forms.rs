@@ -1,4 +1,4 @@
-//! Saves a failure with its forms, and renews those of a file. A file is replaced only when its new text is complete.
+//! Saves a failure with its forms, and renews those of a file. Forms are replaced only when their new text is complete.
 
 use std::cell::RefCell;
 use std::io::Write;
@@ -27,6 +27,8 @@ use crate::{plan_file, stop};
 
 const FRAGILE: &str = "UNDECIDED: this failure is too rare to guard against, so a pass will be reported as stale; keep another seed of it, or try `--effort more`";
 const NEEDS_SCENARIO: &str = "UNDECIDED: this plan cannot be varied without its scenario, so a pass will be reported as stale; keep it again with `--from SCENARIO`";
+const UNFINISHED: &str =
+    "UNDECIDED: it was stopped before all forms were measured; `keep --renew` measures them";
 const NAME_SCENARIO: &str = "name its scenario with `--from SCENARIO`, or renew it while the fix is reverted";
 const REVERT_FIX: &str =
     "renew it while the fix is reverted; or delete the file, if the fix has made its situation impossible";
@@ -55,18 +57,21 @@ pub(super) enum Summary {
     Saved(Written),
     /// A plan with several checks has got the present format, after these runs.
     Migrated(String),
+    /// It has the plan and the forms that were complete, with this forecast.
+    Unfinished(String),
+    /// It is as it was.
     Stopped,
     /// Nothing was saved, because this run fails although the exact plan passes.
     Fails(FailedRun),
 }
 
 impl Exact {
-    /// Unless it `replaces` whatever the file has, that must not be a failure of another scenario.
+    /// Unless it `replaces` whatever the file has, that must not be a failure of another scenario. A file that `grows` has the best text at all times.
     pub(super) fn save_with_forms(
         self,
         Minimizer { effort, jobs, .. }: Minimizer<'_>,
         file: &Path,
-        replaces: bool,
+        (replaces, grows): (bool, bool),
     ) -> Result<Summary, UsageError> {
         let (progress, stoppable) = (RefCell::new(Progress::new(Duration::from_secs(3))), stop::stoppable());
         let watch = |runs| {
@@ -76,7 +81,14 @@ impl Exact {
             !stoppable.requested()
         };
         let scenario = self.origin.scenario.clone();
+        // Another command may have kept its failure under this name meanwhile.
+        let save = |text: &str| match origin_in(file).is_some_and(|it| it.scenario != scenario) && !replaces {
+            true => Err(contains_another(file)),
+            false => plan_file::save(file, text),
+        };
         let tuning = &Tuning {
+            // If the file cannot be written, saving the result reports it.
+            save: &|text| drop(grows.then(|| save(text))),
             plan: &self.text,
             digest: self.digest,
             origin: Some(self.origin),
@@ -85,14 +97,11 @@ impl Exact {
             watch: &watch,
         };
         match if self.digest.is_some() { self.kept.make_forms(tuning) } else { self.kept.refit(tuning) } {
-            _ if stoppable.requested() => Ok(Summary::Stopped),
-            Ok(Renewed::Written(written)) => {
-                // Another command may have kept its failure under this name meanwhile.
-                if origin_in(file).is_some_and(|it| it.scenario != scenario) && !replaces {
-                    return Err(contains_another(file));
-                }
-                plan_file::save(file, &written.text).map(|()| Summary::Saved(written))
+            Ok(Renewed::Written(written)) if stoppable.requested() && grows => {
+                save(&written.text).map(|()| Summary::Unfinished(written.forecast))
             }
+            _ if stoppable.requested() => Ok(Summary::Stopped),
+            Ok(Renewed::Written(written)) => save(&written.text).map(|()| Summary::Saved(written)),
             Ok(Renewed::Fails(run)) => Ok(Summary::Fails(run)),
             Err(problem) => Err(error(file, &problem)),
         }
@@ -113,7 +122,13 @@ impl Summary {
                 }
             }
             Summary::Migrated(counts) => print(out, &format!("{head}: {counts}")).map(|()| ExitStatus::Ok),
-            Summary::Stopped => print(out, "stopped, and nothing was kept").map(|()| ExitStatus::Undecided),
+            Summary::Unfinished(forecast) => {
+                print(out, &format!("{head}\n measured {forecast}\n{UNFINISHED}"))
+                    .map(|()| ExitStatus::Undecided)
+            }
+            Summary::Stopped => {
+                print(out, "stopped, and the kept file is unchanged").map(|()| ExitStatus::Undecided)
+            }
             Summary::Fails(_) => {
                 Err(UsageError::new("nothing was kept, because the saved plan does not fail again"))
             }
@@ -223,7 +238,7 @@ impl Keeper<'_> {
                     true => present()?,
                     false => comments.clone() + &kept.exact.case.file(Seed(0)).map_err(in_file)?,
                 };
-                Exact { kept, origin, text, digest }.save_with_forms(minimizer, file, true)?
+                Exact { kept, origin, text, digest }.save_with_forms(minimizer, file, (true, false))?
             }
         };
         let Summary::Fails(FailedRun { case, .. }) = summary else { return Ok(Some(summary)) };
@@ -239,9 +254,14 @@ impl Keeper<'_> {
         let text = comments + &minimized.file;
         let (kept, origin) = self.open(&Source::new(&source.file, &text), Some(file))?;
         Exact { kept, origin, text, digest: Some(minimized.report.digest) }
-            .save_with_forms(minimizer, file, true)
+            .save_with_forms(minimizer, file, (true, false))
             .map(Some)
     }
+}
+
+/// Whether the file has forms, which an unfinished one must not replace.
+pub(super) fn has_forms(file: &Path) -> bool {
+    Source::open(file).is_ok_and(|it| KeptFile::read(&it).is_ok_and(|it| it.is_some_and(|it| it.has_forms())))
 }
 
 fn origin_in(file: &Path) -> Option<Origin> {

@@ -16,7 +16,7 @@ use stormglass_core::random::mix;
 
 use super::image::Image;
 use super::shared::SHARED;
-use super::{Content, FileSystem, Folder, Ino, Inode, Kind, Place, ROOT, errno};
+use super::{Content, FileSystem, Folder, Ino, Inode, Kind, Place, ROOT, errno, looked_up};
 use crate::clock::{Nanos, SECOND};
 use crate::credentials::Owners;
 use crate::interface::Failure;
@@ -87,6 +87,7 @@ impl FileSystem {
         let failed = |errno: Errno| {
             Failure::new(format!("cannot show {} as {path}: {}", real.display(), errno.desc()))
         };
+        looked_up::note(real);
         let real = Real::mounted(real.canonicalize().map_err(|error| failed(errno(&error)))?);
         let inode = self.real_inode([real].into_iter()).ok_or_else(|| failed(Errno::EINVAL))?;
         self.install_at(path, inode).map(drop).map_err(failed)
@@ -305,6 +306,11 @@ impl FileSystem {
         let mut existing = candidates
             .filter(|real| !HIDDEN.iter().any(|path| real.path.as_os_str() == *path))
             .filter(|real| !self.config.hidden.contains(&real.path))
+            .inspect(|real| {
+                if real.image.is_none() {
+                    looked_up::note(&real.path);
+                }
+            })
             .filter_map(|real| Some((real.path.symlink_metadata().ok()?, real)));
         let (about, real) = existing.next()?;
         let modified = (!real.is_mounted && about.is_file()).then(|| about.mtime().saturating_mul(SECOND));

@@ -161,7 +161,10 @@ impl FileSystem {
         for (ino, (path, place)) in (ROOT..).zip([("/", Place::Disk)].into_iter().chain(FOLDERS)) {
             let has_layers = ino == ROOT || path.starts_with("/var") || path.starts_with("/run");
             let layers = config.layers.iter().filter(|_| has_layers).map(|layer| layer.join(&path[1..]));
-            let layers = layers.filter(|path| path.is_dir()).map(Real::mounted);
+            let layers = layers
+                .inspect(|path| super::looked_up::note(path))
+                .filter(|path| path.is_dir())
+                .map(Real::mounted);
             let real = layers
                 .chain((ino == ROOT).then(|| Real { path: path.into(), is_mounted: false, image: None }))
                 .collect();

@@ -10,6 +10,8 @@ use std::time::SystemTime;
 
 type Names = Arc<[OsString]>;
 
+static LISTED: Mutex<BTreeMap<PathBuf, u32>> = Mutex::new(BTreeMap::new());
+
 #[doc(hidden)]
 #[derive(Clone, Default)]
 pub struct Listings(Arc<Mutex<Seen>>);
@@ -44,9 +46,26 @@ impl Listings {
             let mut names: Vec<_> =
                 entries.filter(|it| Some(it.path()) != *unlisted).map(|it| it.file_name()).collect();
             names.sort_unstable();
+            LISTED
+                .lock()
+                .unwrap_or_else(PoisonError::into_inner)
+                .entry(folder.to_owned())
+                .or_insert(checksum(&names));
             names.into()
         };
         folders.entry(folder.to_owned()).or_insert_with(read).clone()
+    }
+
+    /// The checksum of those names.
+    #[must_use]
+    pub fn checksum(&self, folder: &Path) -> u32 {
+        checksum(&self.of(folder))
+    }
+
+    /// Every folder that this process has listed, with the first such checksum.
+    #[must_use]
+    pub fn all() -> BTreeMap<PathBuf, u32> {
+        LISTED.lock().unwrap_or_else(PoisonError::into_inner).clone()
     }
 
     /// Whether a file is as it was when this was first asked, or a folder still has all its names.
@@ -62,6 +81,10 @@ impl Listings {
     fn seen(&self) -> MutexGuard<'_, Seen> {
         self.0.lock().unwrap_or_else(PoisonError::into_inner)
     }
+}
+
+fn checksum(names: &[OsString]) -> u32 {
+    crc32fast::hash(names.join("/".as_ref()).as_encoded_bytes())
 }
 
 /// It is no setting, so two configurations that differ only in it look the same.

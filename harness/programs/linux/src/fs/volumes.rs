@@ -80,6 +80,7 @@ impl FileSystem {
                 self.installed_inode(Kind::Device(Device::Null), 0o666)
             }
             (Some(from), _) => {
+                super::looked_up::note(from);
                 let real = Real::mounted(from.canonicalize().map_err(|error| errno(&error))?);
                 self.real_inode([real].into_iter()).ok_or(Errno::ENODEV)?
             }

@@ -1,8 +1,8 @@
-//! Each probe prints the same on Linux and in the simulation, both on the disk and in memory.
+//! Each probe prints the same on Linux and in the simulation, both on the disk and in memory. Visits of the supervisor do not change its run.
 //!
 //! `PROBE_CASE=NAME` runs only one case of a probe, and `PROBE_SEEDS=COUNT` sets the number of random sequences.
 
-use crate::support::{Probe, SERVER, World};
+use crate::support::{Probe, SERVER, World, on_visitor};
 
 /// The number of differing lines that a failure shows for each case.
 const SHOWN: usize = 8;
@@ -11,7 +11,7 @@ macro_rules! probes {
     ($($name:ident),*) => {$(
         #[test]
         fn $name() {
-            check_cases(&Probe::compile(stringify!($name), &[]));
+            on_visitor(|| check_cases(&Probe::compile(stringify!($name), &[])));
         }
     )*};
 }
@@ -22,7 +22,7 @@ probes!(processes, signals, clocks, threads, machine, facilities, copies);
 
 #[test]
 fn a_static_program() {
-    check_cases(&Probe::compile("machine", &["-static"]));
+    on_visitor(|| check_cases(&Probe::compile("machine", &["-static"])));
 }
 
 /// The parts of `attributes.c` that need root, and what they print on Linux.
@@ -52,12 +52,12 @@ fn linux_prints_what_is_recorded_as_root() {
 
 #[test]
 fn random_files() {
-    check_sequences(&Probe::compile("random_files", &[]));
+    on_visitor(|| check_sequences(&Probe::compile("random_files", &[])));
 }
 
 #[test]
 fn random_sockets() {
-    check_sequences(&Probe::compile("random_sockets", &[]));
+    on_visitor(|| check_sequences(&Probe::compile("random_sockets", &[])));
 }
 
 fn check_cases(probe: &Probe) {
@@ -83,11 +83,17 @@ fn compare(probe: &Probe, arguments: &[&str], seed: u64, shown: usize) -> Option
     let real = probe.run_on_linux(arguments);
     assert!(!real.is_empty(), "{} {arguments:?} prints nothing", probe.name);
     [("/data", 2 * seed), ("/tmp", 2 * seed + 1)].into_iter().find_map(|(folder, seed)| {
-        let mut world = World::single(probe, seed);
-        world.start(SERVER, folder, arguments);
-        let simulated = world.finish(SERVER);
-        let title = format!("{} {} in {folder}", probe.name, arguments.join(" "));
-        (simulated != real).then(|| format!("{title}\n{}", differences(&real, &simulated, shown)))
+        let run = |visits_after| {
+            let mut world = World::visited(probe, seed, visits_after);
+            world.start(SERVER, folder, arguments);
+            (world.finish(SERVER), world.digest(SERVER), world.now)
+        };
+        let (traced, title) = (run(None), format!("{} {} in {folder}", probe.name, arguments.join(" ")));
+        if traced.0 != real {
+            return Some(format!("{title}\n{}", differences(&real, &traced.0, shown)));
+        }
+        let visited = (folder == "/data").then(|| run(Some(0))).filter(|it| *it != traced)?;
+        Some(format!("{title} has another run with visits\n{}", differences(&real, &visited.0, shown)))
     })
 }
 

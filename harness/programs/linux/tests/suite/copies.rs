@@ -5,7 +5,7 @@
 use stormglass_core::random::{CausalId, Draws, Purpose, Seed};
 use stormglass_core::time::{Duration, Time};
 
-use crate::support::{Probe, SERVER, World, seeds};
+use crate::support::{Probe, SERVER, World, on_visitor, seeds};
 
 fn started(probe: &Probe, case: &str, seed: u64) -> World {
     let mut world = World::single(probe, seed);
@@ -41,6 +41,20 @@ fn state_that_a_fork_would_lose_or_share_is_copied() {
             assert!(check(&probe, &case, seed, || true) >= 2, "{case}");
         }
     }
+}
+
+#[test]
+fn a_program_that_gets_visits_is_copied_too() {
+    on_visitor(|| {
+        let probe = Probe::compile("copies", &[]);
+        for case in probe.cases() {
+            let mut world = World::visited(&probe, 0, Some(0));
+            world.start(SERVER, "/data", &[&case]);
+            world.advance(Time::MAX);
+            let (copy, expected) = (world.copy().unwrap().copy().unwrap(), end(started(&probe, &case, 0)));
+            assert_eq!([end(world), end(copy)], [expected.clone(), expected], "{case}");
+        }
+    });
 }
 
 #[test]

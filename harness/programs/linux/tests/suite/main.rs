@@ -13,3 +13,13 @@ mod disks;
 mod limits;
 mod network;
 mod reference;
+mod visits;
+
+use std::alloc::System;
+
+use stormglass_linux::visit::{Shareable, prepare_visits};
+
+prepare_visits!();
+
+#[global_allocator]
+static ALLOCATOR: Shareable<System> = Shareable(System);

@@ -15,6 +15,8 @@ pub(crate) mod files_read;
 pub(crate) mod journal;
 pub(crate) mod maelstrom;
 pub(crate) mod member;
+#[cfg_attr(not(feature = "scenarios"), path = "host/no_memo.rs")]
+pub(crate) mod memo;
 mod open_files;
 mod placeholders;
 mod prepared;

@@ -19,16 +19,23 @@ mod recipes;
 pub(crate) mod story;
 mod tries;
 
+use std::mem::take;
 use std::sync::{Arc, Mutex, OnceLock, PoisonError};
 
+use serde::{Deserialize, Serialize};
 use stormglass_core::finding::Note;
 use stormglass_core::time::Time;
 use stormglass_explore::resilience::{Experiment, Resilience, TestResult};
 use stormglass_explore::survey::{Conducted, Lab, Survey};
 use stormglass_explore::{Look, Report};
+use stormglass_files::programs::rehearsed::Rehearsed;
+use stormglass_plan::plan::Plan;
+use stormglass_plan::secrets::has_secret;
 use stormglass_subject::Simulation;
 
 use crate::system::clients::users::check;
+use crate::system::host::memo::Memo;
+use crate::system::settings::system::SystemSettings;
 use confirming::{Run, confirm};
 use design::Design;
 use observed::Observed;
@@ -38,7 +45,7 @@ use plans::Setting;
 pub(crate) type Observe = fn(&mut dyn Simulation) -> Option<Observed>;
 
 /// The sentences of a rehearsal for the report. They quote what programs have printed and answered, so no plan has them.
-#[derive(Clone, Default)]
+#[derive(Clone, Debug, Default, Serialize, Deserialize)]
 pub(crate) struct Notes {
     /// What was guessed.
     pub(crate) guesses: Vec<String>,
@@ -48,28 +55,60 @@ pub(crate) struct Notes {
     pub(crate) untested: Vec<Note>,
 }
 
+impl Notes {
+    pub(crate) fn take_from(rehearsed: &mut Rehearsed) -> Notes {
+        Notes {
+            guesses: take(&mut rehearsed.guesses),
+            gaps: Vec::new(),
+            untested: take(&mut rehearsed.untested),
+        }
+    }
+
+    pub(crate) fn have_secret(&self) -> bool {
+        self.guesses
+            .iter()
+            .chain(self.untested.iter().flat_map(|it| [&it.subject, &it.text, &it.quote]))
+            .any(|it| has_secret(it))
+    }
+}
+
 pub(crate) struct StackSurvey {
     observe: Observe,
     notes: Notes,
     design: OnceLock<Option<Design>>,
+    /// What an earlier command has designed. It lacks the overview and the calm runs.
+    remembered: OnceLock<Option<Design>>,
 }
 
 impl StackSurvey {
     pub(crate) const fn new(observe: Observe, notes: Notes) -> StackSurvey {
-        StackSurvey { observe, notes, design: OnceLock::new() }
+        StackSurvey { observe, notes, design: OnceLock::new(), remembered: OnceLock::new() }
     }
 
     fn design(&self, lab: &dyn Lab) -> Option<&Design> {
         let run = |plan: &_, shared| self.observe(lab, plan, shared);
-        self.design.get_or_init(|| Design::new(lab.calm_plan()?, self.notes.clone(), &run)).as_ref()
+        let design = || {
+            let calm = lab.calm_plan()?;
+            let design = Design::new(calm.clone(), self.notes.clone(), &run)?;
+            let is_sound = design.calm_runs.iter().all(|(_, report, _)| report.verdict.is_ok());
+            if is_sound && !design.settings.iter().any(|it| has_secret(&it.name) || has_secret(&it.title)) {
+                with_memo(&calm, |memo| memo.write(&design.settings));
+            }
+            Some(design)
+        };
+        self.design.get_or_init(design).as_ref()
     }
 
-    fn observe(
-        &self,
-        lab: &dyn Lab,
-        plan: &stormglass_plan::plan::Plan,
-        shared: Time,
-    ) -> (Report, Option<Observed>) {
+    /// A single experiment needs no calm runs if its setting is remembered.
+    fn experiments(&self, lab: &dyn Lab) -> Option<&Design> {
+        let read = || {
+            lab.calm_plan().and_then(|calm| Design::of_settings(with_memo(&calm, |memo| memo.read())?, calm))
+        };
+        let remembered = self.design.get().is_none().then(|| self.remembered.get_or_init(read).as_ref());
+        remembered.flatten().or_else(|| self.design(lab))
+    }
+
+    fn observe(&self, lab: &dyn Lab, plan: &Plan, shared: Time) -> (Report, Option<Observed>) {
         let (slot, observe) = (Arc::new(Mutex::new(None)), self.observe);
         let filled = slot.clone();
         let look: Look =
@@ -84,13 +123,21 @@ impl StackSurvey {
     }
 }
 
+fn with_memo<T>(calm: &Plan, work: impl FnOnce(Memo<'_>) -> Option<T>) -> Option<T> {
+    work(Memo::of("experiments", calm, &SystemSettings::read(&calm.params).ok()?)?)
+}
+
 impl Survey for StackSurvey {
+    fn names(&self, lab: &dyn Lab) -> Option<Vec<String>> {
+        Some(self.experiments(lab)?.settings.iter().map(|it| it.name.clone()).collect())
+    }
+
     fn begin(&self, lab: &dyn Lab) -> Option<Resilience> {
         self.design(lab).map(|design| design.overview.clone())
     }
 
     fn conduct(&self, lab: &dyn Lab, index: usize) -> Option<Conducted> {
-        let design = self.design(lab)?;
+        let design = self.experiments(lab)?;
         let setting = design.settings.get(index)?.clone();
         let first = match design.calm_runs.iter().find(|(own, ..)| *own == index) {
             Some((_, report, observed)) => {

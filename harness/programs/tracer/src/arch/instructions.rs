@@ -57,37 +57,30 @@ pub(crate) enum Trapped {
     Paused(u64),
 }
 
-/// Executes the instruction that the trap has replaced. The counter of cycles counts nanoseconds of virtual time.
-pub(crate) fn execute_trapped(
-    registers: &mut Registers,
-    memory: Memory,
-    fault: Fault,
-    clock: &Clock,
-) -> Trapped {
+/// The bytes of the instruction that has failed, if it can be a trap.
+pub(crate) fn trap_at(registers: &Registers, memory: Memory, fault: Fault) -> Option<[u8; 3]> {
+    ((fault.signal, fault.code) == (libc::SIGSEGV, libc::SI_KERNEL))
+        .then(|| memory.array(registers.0.rip).ok())?
+}
+
+/// Executes the instruction that a trap with these bytes has replaced. The counter of cycles counts nanoseconds of virtual time.
+pub(crate) fn execute_trapped(registers: &mut Registers, trap: Option<[u8; 3]>, clock: &Clock) -> Trapped {
     let real = &mut registers.0;
-    if (fault.signal, fault.code) != (libc::SIGSEGV, libc::SI_KERNEL) {
-        return Trapped::No;
-    }
-    match memory.array(real.rip) {
-        Ok([0xf4, 0xa2, _]) => {
+    match trap {
+        Some([0xf4, 0xa2, _]) => {
             [real.rax, real.rbx, real.rcx, real.rdx] = cpuid(real.rax as u32, real.rcx as u32).map(u64::from);
             real.rip += 2;
             return Trapped::Continues;
         }
-        Ok([0xf4, 0x31, _]) => real.rip += 2,
-        Ok([0xf4, 0x01, 0xf9]) => (real.rip, real.rcx) = (real.rip + 3, 0),
-        Ok([0xf4, 0x90, _]) => {
+        Some([0xf4, 0x31, _]) => real.rip += 2,
+        Some([0xf4, 0x01, 0xf9]) => (real.rip, real.rcx) = (real.rip + 3, 0),
+        Some([0xf4, 0x90, _]) => {
             real.rip += 2;
             return Trapped::Paused(real.rip - 2);
         }
         _ => return Trapped::No,
     }
-    read_counter(registers, clock)
-}
-
-/// Sets the result of `rdtsc`.
-pub(crate) fn read_counter(registers: &mut Registers, clock: &Clock) -> Trapped {
-    let (real, (now, must_stop)) = (&mut registers.0, clock.read());
+    let (now, must_stop) = clock.read();
     (real.rax, real.rdx) = (u64::from(now as u32), now as u64 >> 32);
     if must_stop { Trapped::Yields } else { Trapped::Continues }
 }

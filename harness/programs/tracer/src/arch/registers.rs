@@ -5,7 +5,7 @@ use nix::sys::ptrace;
 use nix::unistd::Pid;
 
 use super::code::{END_OF_CALL, MAP_FILE, REAL_CALL, YIELD};
-use super::rewriting::COUNTER;
+use super::rewriting::TRAP_BYTE;
 use super::{CHANGING, Words};
 use crate::memory::Memory;
 use crate::thread::Stop;
@@ -93,15 +93,15 @@ impl Registers {
         (!staying.contains(&(self.0.orig_rax as i64))).then(|| (self.0.rip - CALL_LEN, self.0.orig_rax))
     }
 
-    /// Returns whether the thread has come from the trampoline of an `rdtsc`. It then gets back what that has saved.
-    pub(crate) const fn take_counter(&mut self) -> bool {
-        let real = &mut self.0;
-        let is_counter = real.rip & COUNTER[0] != 0;
-        if is_counter {
-            (real.rcx, real.r11) = (if real.rip & COUNTER[1] != 0 { 0 } else { real.orig_rax }, real.rdx);
-            (real.rip, real.orig_rax) = (real.rip & !(COUNTER[0] | COUNTER[1]), NO_CALL);
+    /// The bytes of the trap from whose trampoline the thread has come, if it has. It is then at that trap, with the two registers that were saved.
+    pub(crate) const fn take_trap(&mut self, [rcx, r11]: [u64; 2]) -> Option<[u8; 3]> {
+        let (second, real) = ((self.0.rip >> TRAP_BYTE) as u8, &mut self.0);
+        if second == 0 {
+            return None;
         }
-        is_counter
+        (real.rax, real.rcx, real.r11) = (real.orig_rax, rcx, r11);
+        (real.rip, real.orig_rax) = (real.rip & ((1 << TRAP_BYTE) - 1), NO_CALL);
+        Some([0xf4, second, 0xf9])
     }
 
     /// The stack pointer.

@@ -1,4 +1,4 @@
-//! Turns a `syscall`, or the trap of an `rdtsc`, into a jump to the visiting supervisor.
+//! Turns a `syscall`, or the trap of an instruction such as `pause`, into a jump to the visiting supervisor.
 //!
 //! ```text
 //!  a short jump in its place ─▶ a long one in the padding after a later `ret` ─▶ a trampoline ─▶ the supervisor
@@ -25,14 +25,14 @@ const LONG_JUMP_LEN: usize = 5;
 /// Where trampolines are: within reach of libraries, of movable programs and of fixed ones, where Linux places nothing.
 pub(crate) const TRAMPOLINES: [u64; 3] = [0x7fff_f800_0000, 0x5555_5554_0000, 0x1f_0000];
 pub(crate) const TRAMPOLINES_LEN: u64 = 4 * PAGE;
-pub(crate) const TRAMPOLINE_LEN: u64 = 32;
+pub(crate) const TRAMPOLINE_LEN: u64 = 64;
 /// The place of the first trampoline has the address of the [`Switch`](super::Switch), and whether there is a protection key.
 pub(crate) const HEADER: u64 = TRAMPOLINES[0];
 
 /// How many bytes before an instruction [`rewritten`] needs, and how many from there on.
 pub(crate) const AROUND: (usize, usize) = (LONG_JUMP_LEN + 1, 160);
-/// These bits of the return address say that a trampoline stands for `rdtsc`, or for `rdtscp` if both are set.
-pub(super) const COUNTER: [u64; 2] = [1 << 63, 1 << 62];
+/// The trampoline of a trap passes its own address instead of the next one, with the second byte of the trap from this bit on.
+pub(super) const TRAP_BYTE: u32 = 56;
 
 pub(crate) fn is_trampoline(address: u64) -> bool {
     TRAMPOLINES.iter().any(|&start| address.wrapping_sub(start) < TRAMPOLINES_LEN)
@@ -40,18 +40,27 @@ pub(crate) fn is_trampoline(address: u64) -> bool {
 
 /// The bytes that lead the instruction at `site` to a trampoline, each with their address, in the order in which they can be written.
 ///
-/// `code` begins [before](AROUND) the site. `number` is that of the call that it has made. `None` if there is no room, or the trampoline is too far.
-pub(crate) fn rewritten(site: u64, code: &[u8], number: u64, trampoline: u64) -> Option<Vec<(u64, Vec<u8>)>> {
-    // mov rax, rcx; mov rdx, r11
-    const SAVE: &[u8] = &[0x48, 0x89, 0xc8, 0x4c, 0x89, 0xda];
+/// `code` begins [before](AROUND) the site. `number` is that of the call that it has made. `spare` is the address of two words for a trap.
+/// `None` if there is no room, or the trampoline is too far.
+pub(crate) fn rewritten(
+    site: u64,
+    code: &[u8],
+    number: u64,
+    [trampoline, spare]: [u64; 2],
+) -> Option<Vec<(u64, Vec<u8>)>> {
     let (before, code) = code.split_at_checked(AROUND.0)?;
-    let (len, first, marks) = match code {
-        [0xf4, 0x31, ..] => (2, SAVE, COUNTER[0]),
-        [0xf4, 0x01, 0xf9, ..] => (3, SAVE, COUNTER[0] | COUNTER[1]),
-        _ => (2, code.starts_with(&SYSCALL).then_some(&[][..])?, 0),
+    // xchg rax, rcx; mov [SPARE], rax; mov rax, r11; mov [SPARE + 8], rax; mov rax, rcx
+    let [one, other] = [spare, spare + 8].map(u64::to_le_bytes);
+    let saving =
+        [&[0x48, 0x91, 0x48, 0xa3][..], &one, &[0x4c, 0x89, 0xd8, 0x48, 0xa3], &other, &[0x48, 0x89, 0xc8]]
+            .concat();
+    let (len, first, passed) = match *code {
+        [0xf4, second @ (0x31 | 0x90 | 0xa2), ..] => (2, &saving[..], site | u64::from(second) << TRAP_BYTE),
+        [0xf4, 0x01, 0xf9, ..] => (3, &saving[..], site | 1 << TRAP_BYTE),
+        _ => (2, code.starts_with(&SYSCALL).then_some(&[][..])?, site + 2),
     };
-    // mov rcx, AFTER; mov r11, ENTRANCE; jmp r11
-    let [after, entrance] = [(site + len as u64) | marks, entrance()].map(u64::to_le_bytes);
+    // mov rcx, PASSED; mov r11, ENTRANCE; jmp r11
+    let [after, entrance] = [passed, entrance()].map(u64::to_le_bytes);
     let leading =
         |first: &[u8]| [first, &[0x48, 0xb9], &after, &[0x49, 0xbb], &entrance, &[0x41, 0xff, 0xe3]].concat();
     let long_jump = |from: u64| {
@@ -71,7 +80,8 @@ pub(crate) fn rewritten(site: u64, code: &[u8], number: u64, trampoline: u64) ->
     let sets_number =
         setting[0] == SET_NUMBER && setting[1..] == number.to_le_bytes()[..4] && prefix >> 4 != 4;
     let start = site - LONG_JUMP_LEN as u64;
-    (marks == 0 && sets_number).then_some(vec![(trampoline, leading(setting)), (start, long_jump(start)?)])
+    (first.is_empty() && sets_number)
+        .then_some(vec![(trampoline, leading(setting)), (start, long_jump(start)?)])
 }
 
 /// The first padding that has room for a long jump. It follows a return or a jump, so nothing runs into it.

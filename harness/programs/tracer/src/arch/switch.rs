@@ -28,7 +28,9 @@ const INSTRUCTION: usize = 16;
 pub(crate) struct Switch {
     /// The registers of the program.
     pub(crate) gate: Cell<Words>,
-    rest_of_page: [u8; 4096 - size_of::<Words>()],
+    /// The two of them that a trap must not lose on its way here.
+    pub(crate) spare: Cell<[u64; 2]>,
+    rest_of_page: [u8; 4096 - size_of::<Words>() - 16],
     /// The stack pointer of the supervisor while it does not run, or 0.
     pub(crate) asleep: Cell<u64>,
     /// Those of the thread that is to run. Null if the supervisor only wants to go home.

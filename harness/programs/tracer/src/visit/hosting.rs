@@ -19,10 +19,8 @@ use crate::page::{PAGE, Tracer};
 use crate::process::Status;
 use crate::thread::Thread;
 
-/// A program is prepared after this many stops. Before that, the faults for the supervisor's pages would cost more than the visits save.
-const YOUNG: u32 = 1_000;
-/// An instruction is rewritten after this many stops.
-const RARE: u32 = 16;
+/// An instruction is rewritten when it has had this share of the stops after which a program is prepared.
+const SHARE: u32 = 64;
 /// `PKEY_DISABLE_ACCESS`.
 const NO_ACCESS: u64 = 1;
 
@@ -31,7 +29,7 @@ const NO_ACCESS: u64 = 1;
 pub(crate) struct Hosting {
     /// It is set while the memory is prepared.
     visitor: RefCell<Option<Rc<Visitor>>>,
-    /// It is beyond [`YOUNG`] after the only attempt.
+    /// It has its highest value after the only attempt.
     stops: Cell<u32>,
     /// The stops of each instruction.
     sites: RefCell<BTreeMap<u64, u32>>,
@@ -42,6 +40,11 @@ pub(crate) struct Hosting {
 impl Hosting {
     pub(crate) fn is_prepared(&self) -> bool {
         self.visitor.borrow().is_some()
+    }
+
+    /// Counts a stop at an instruction, and returns how many it has had before.
+    fn count(&self, site: u64) -> u32 {
+        *self.sites.borrow_mut().entry(site).and_modify(|it| *it = it.saturating_add(1)).or_default()
     }
 
     /// Whether this address belongs to what the preparation adds.
@@ -59,9 +62,10 @@ impl fmt::Debug for Hosting {
 impl Thread {
     /// Runs the thread to its next stop on the carrier of its process. `None` if that does not get visits.
     pub(crate) fn run_visited(&mut self, tracer: &Tracer) -> Result<Option<Status>, Error> {
+        let Some(young) = tracer.visits_after else { return Ok(None) };
         let stops = self.hosting().stops.get();
-        self.hosting().stops.set(stops.saturating_add(1));
-        if stops == YOUNG && tracer.allows_visits {
+        self.hosting().stops.set(if stops < young { stops + 1 } else { u32::MAX });
+        if stops == young {
             self.prepare(tracer)?;
         }
         let Some(visitor) = self.hosting().visitor.borrow().clone() else { return Ok(None) };
@@ -74,21 +78,20 @@ impl Thread {
         *self.vectors.get_mut() = Some(vectors);
         self.registers_mut().set_words(&words);
         if status == 0 {
-            return Ok(Some(if self.registers_mut().take_counter() {
-                Status::Counter
-            } else {
-                Status::Call
-            }));
+            return Ok(Some(
+                self.registers_mut().take_trap(visitor.switch.spare.get()).map_or(Status::Call, Status::Trap),
+            ));
         }
         let status = Status::of(status);
-        match status {
-            Status::Call => self
-                .registers()
-                .call_to_rewrite()
-                .into_iter()
-                .for_each(|(site, number)| self.count_stop(site, number)),
-            Status::Signal(libc::SIGSEGV) => self.count_stop(self.registers().instruction_pointer(), 0),
-            _ => {}
+        let site = match status {
+            Status::Call => self.registers().call_to_rewrite(),
+            _ => {
+                (status == Status::Signal(libc::SIGSEGV)).then(|| (self.registers().instruction_pointer(), 0))
+            }
+        };
+        if let Some((site, number)) = site.filter(|&(site, _)| self.hosting().count(site) == young / SHARE) {
+            let code = self.rewrite(site, number, visitor.switch.spare.as_ptr() as u64);
+            return Ok(Some(code.filter(|_| status != Status::Call).map_or(status, Status::Trap)));
         }
         Ok(Some(status))
     }
@@ -96,7 +99,7 @@ impl Thread {
     /// Removes the supervisor from the memory of its process, for good.
     pub(crate) fn end_visits(&self) -> Result<(), Error> {
         let (hosting, memory) = (self.hosting(), self.memory());
-        hosting.stops.update(|stops| stops.max(YOUNG + 1));
+        hosting.stops.set(u32::MAX);
         if hosting.visitor.take().is_none() {
             return Ok(());
         }
@@ -175,35 +178,29 @@ impl Thread {
             .try_for_each(|&(start, len, _)| self.call(libc::SYS_munmap, [start, len, 0, 0, 0, 0]).map(drop))
     }
 
-    /// Rewrites the instruction when it has proved to be frequent.
-    fn count_stop(&self, site: u64, number: u64) {
+    /// Leads an instruction to the supervisor, if there is room for that. Returns the bytes with which it began.
+    fn rewrite(&self, site: u64, number: u64, spare: u64) -> Option<[u8; 3]> {
         let (hosting, memory) = (self.hosting(), self.memory());
-        let stops =
-            *hosting.sites.borrow_mut().entry(site).and_modify(|it| *it = it.saturating_add(1)).or_default();
         let offset = (hosting.originals.borrow().len() as u64 + 1) * TRAMPOLINE_LEN;
         // If the program drops a page, all changes for one instruction must go with it.
-        if stops != RARE || offset >= TRAMPOLINES_LEN || site % PAGE < arch::AROUND.0 as u64 {
-            return;
+        if offset >= TRAMPOLINES_LEN || site % PAGE < arch::AROUND.0 as u64 {
+            return None;
         }
         let (start, len) = (site - arch::AROUND.0 as u64, arch::AROUND.1.min((PAGE - site % PAGE) as usize));
         let mut code = vec![0; arch::AROUND.0 + len];
-        let rewritten =
-            |code: &[u8]| TRAMPOLINES.iter().find_map(|it| arch::rewritten(site, code, number, it + offset));
-        let Some(changes) = self.read_original(start, &mut code).ok().and_then(|()| rewritten(&code)) else {
-            return;
-        };
-        let Some(&(address, ref bytes)) = changes.last() else { return };
+        self.read_original(start, &mut code).ok()?;
+        let first = *code[arch::AROUND.0..].first_chunk()?;
+        let changes =
+            TRAMPOLINES.iter().find_map(|it| arch::rewritten(site, &code, number, [it + offset, spare]))?;
+        let &(address, ref bytes) = changes.last()?;
         // A program may move or change the code that it has generated.
         let is_fixed = |it: &crate::Mapping| it.inode != 0 && !it.is_shared && it.rights & PROT_WRITE == 0;
-        if memory.array(address) != Ok([arch::BREAK])
+        let is_rewritten = memory.array(address) != Ok([arch::BREAK])
             && memory.mappings().iter().any(|it| it.addresses.contains(&site) && is_fixed(it))
-            && changes.iter().all(|(at, bytes)| memory.overwrite(*at, bytes).is_ok())
-        {
-            hosting
-                .originals
-                .borrow_mut()
-                .push((address, code[(address - start) as usize..][..bytes.len()].to_vec()));
-        }
+            && changes.iter().all(|(at, bytes)| memory.overwrite(*at, bytes).is_ok());
+        let original = code[(address - start) as usize..][..bytes.len()].to_vec();
+        hosting.originals.borrow_mut().extend(is_rewritten.then_some((address, original)));
+        is_rewritten.then_some(first)
     }
 }
 

@@ -1,6 +1,7 @@
 //! Runs a seed twice, to verify that both runs are equal, and reports a panic as a violation.
 //!
-//! The second run always begins at the boot, so it also verifies a first run that has continued a copy. Seed 0 is in nearly every sweep,
+//! The second run always begins at the boot, and stops real programs with ptrace alone. So it also verifies a first run that has taken shortcuts.
+//! Seed 0 is in nearly every sweep,
 //! however short. If it passes and has a boot, it is repeated only until a second after that boot.
 
 use std::sync::Arc;
@@ -93,7 +94,17 @@ fn audited_with(
         Some(violation) => tracing(&report, violation),
         None => Tracing::Off,
     };
-    let again = run_catching_panics(run, tracing)?;
+    repeated(run, report, tracing)
+}
+
+/// Verifies the report of an experiment, which has had no audit.
+pub(crate) fn verified(run: &dyn Repeatable, report: Report, tracing: Tracing) -> Result<Report, Problem> {
+    let _audit = boots::Audit::begin();
+    repeated(run, report, tracing)
+}
+
+fn repeated(run: &dyn Repeatable, report: Report, tracing: Tracing) -> Result<Report, Problem> {
+    let (again, violated) = (run_catching_panics(run, tracing)?, report.verdict.violation().is_some());
     // A run that was stopped after too much real time cannot be compared with another one.
     let hung = |report: &Report| report.verdicts.iter().any(|verdict| verdict.check() == HANG);
     if hung(&report) || hung(&again) {

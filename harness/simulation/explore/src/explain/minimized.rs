@@ -211,7 +211,9 @@ impl Minimizing<'_> {
             ..contrast.unwrap_or_default()
         };
         let small = Trial { contrast: Some(Arc::new(contrast)), ..small };
+        let audit = boots::Audit::begin();
         let report = Report { trace: None, ..run_catching_panics(&small, tracing)? };
+        drop(audit);
         if copied.is_some_and(|copied| copied.digest != report.digest) {
             return self.costly(false);
         }

@@ -102,6 +102,12 @@ impl KeptFile {
         Err(source.diagnose(&problem).into())
     }
 
+    /// Whether tests run more than its exact plan.
+    #[must_use]
+    pub fn has_forms(&self) -> bool {
+        !self.tests.forms.is_empty() || self.experiment().is_some()
+    }
+
     fn problem(&self) -> Option<Problem> {
         for (index, it) in self.tests.forms.iter().enumerate() {
             let at = |key: &str, what: &str| Problem::new(format!("kept.tests.forms[{index}].{key}"), what);

@@ -55,8 +55,10 @@ pub struct Tuning<'t> {
     pub effort: Effort,
     /// How many plans run at once.
     pub jobs: usize,
-    /// Gets the number of runs so far, and returns whether to go on. If it does not, the result is worthless.
+    /// Gets the number of runs so far, and returns whether to go on. If it does not, the result has only the forms that were complete.
     pub watch: &'t dyn Fn(u64) -> bool,
+    /// Gets the text of the file before the first run, and with each form that is complete.
+    pub save: &'t dyn Fn(&str),
 }
 
 /// A kept failure that can be saved.
@@ -106,15 +108,22 @@ impl Kept {
             storm: None,
             tests: Tests { runs_per_boot: None, forms: Vec::new() },
         };
-        if file.experiment().is_some() {
+        if file.experiment().is_some() || !(tuning.watch)(0) {
             return written(&file, tuning);
         }
+        file.text(tuning.plan).iter().for_each(|text| (tuning.save)(text));
         let mut runner = Runner::new(ground, tuning.jobs);
         let mut run = observe(&mut runner);
         let (seed, fails) = (work_of_seed(&mut runner, &run), run.symptom.is_some());
         let mut tuner = Tuner { runner, symptom: run.symptom.take(), seed, runs: 0, watch: tuning.watch };
         let (mutator, is_safe) = (Mutator::new(ground), fails || ground.nearby_of_plan().is_some());
         let mut fails_on_all_boots = false;
+        let finished = |mut file: KeptFile, fails_on_all_boots| {
+            evidence::choose_runs(&mut file.tests.forms, seed, is_costly);
+            let runs_per_boot = NonZeroU32::new(if fails_on_all_boots { 4 } else { 1 });
+            file.tests.runs_per_boot = runs_per_boot.filter(|_| ground.plan().boot.is_some());
+            file
+        };
         for name in [FormName::Points, FormName::Storm, FormName::Nearby, FormName::Seeds] {
             let mut first =
                 match name {
@@ -141,9 +150,15 @@ impl Kept {
             let Some(form) = tuner.tune(first, &mutator, if is_tuned { work(for_tuning) } else { 0 }) else {
                 continue;
             };
+            if !(tuning.watch)(tuner.runs) {
+                break;
+            }
             let samples = tuner.sample(&form, work(for_measuring));
             if !fails && let Some(failed) = failure(ground, &form, name, &samples) {
                 return Ok(Renewed::Fails(failed));
+            }
+            if !(tuning.watch)(tuner.runs) {
+                break;
             }
             fails_on_all_boots |= (0..BOOTS)
                 .all(|boot| samples.iter().any(|it| it.has_failed && it.variant.boot % BOOTS == boot));
@@ -157,12 +172,12 @@ impl Kept {
             };
             file.tests.forms.push(Measured { runs, failed: measured.failed.filter(|_| fails), ..measured });
             file.set_form(name, form);
+            finished(file.clone(), fails_on_all_boots)
+                .text(tuning.plan)
+                .iter()
+                .for_each(|text| (tuning.save)(text));
         }
-        evidence::choose_runs(&mut file.tests.forms, seed, is_costly);
-        if ground.plan().boot.is_some() {
-            file.tests.runs_per_boot = NonZeroU32::new(if fails_on_all_boots { 4 } else { 1 });
-        }
-        written(&file, tuning)
+        written(&finished(file, fails_on_all_boots), tuning)
     }
 
     /// Fits the times of its forms to the present code, so that their situation occurs again.

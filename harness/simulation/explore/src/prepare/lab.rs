@@ -12,6 +12,9 @@ pub trait Survey: Send + Sync {
     /// The result before the first experiment; `None` if there is nothing to survey.
     fn begin(&self, lab: &dyn Lab) -> Option<Resilience>;
 
+    /// The names of all experiments, as in that result. They may cost less.
+    fn names(&self, lab: &dyn Lab) -> Option<Vec<String>>;
+
     /// Runs the experiment with this index, and whatever confirms its result.
     fn conduct(&self, lab: &dyn Lab, index: usize) -> Option<Conducted>;
 }

@@ -18,7 +18,7 @@ thread_local! {
 impl Setup {
     /// Does the work where the boots of the case are, if it has any.
     pub(crate) fn on_own_thread<T: Send>(&self, work: impl FnOnce() -> T + Send) -> T {
-        let Some(idle) = self.residents.as_ref().filter(|_| !IS_RESIDENT.get() && !boots::is_audit()) else {
+        let Some(idle) = self.residents.as_ref().filter(|_| !IS_RESIDENT.get()) else {
             return work();
         };
         let (mut work, mut result) = (Some(work), None);

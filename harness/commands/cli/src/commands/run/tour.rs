@@ -98,7 +98,8 @@ pub(super) fn run(
     let mut all = Vec::new();
     while let Some(row) = sweeps.first().map(|first| row_of(app, first)).filter(|_| !stoppable.requested()) {
         let of_row = sweeps.extract_if(.., |sweep| row_of(app, sweep) == row).collect();
-        let results = run_announcing(of_row, (until, jobs), stoppable, app.console().caller, None)?;
+        let results =
+            run_announcing(of_row, (until, jobs), stoppable, app.console().caller, (None, &|_| {}))?;
         let expected = |planted: bool| {
             let all = || results.iter().filter(|result| result.scenario.must_find_bug() == planted);
             match all().count() {

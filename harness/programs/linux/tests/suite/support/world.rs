@@ -68,6 +68,11 @@ impl World {
         World::new(probe, seed, 1, &|_| {})
     }
 
+    /// The same, and the supervisor visits each program after this many calls.
+    pub(crate) fn visited(probe: &Probe, seed: u64, after: Option<u32>) -> World {
+        World::new(probe, seed, 1, &|config| config.host.visits_after = after)
+    }
+
     /// The machines [`SERVER`] and [`CLIENT`].
     pub(crate) fn pair(probe: &Probe, seed: u64) -> World {
         World::new(probe, seed, 2, &|_| {})

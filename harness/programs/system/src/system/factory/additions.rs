@@ -16,7 +16,7 @@ use crate::system::workloads::stack;
 /// Returns the notes of the rehearsal, which the scenario does not get.
 pub(super) fn add_users(
     programs: &Programs,
-    rehearsed: Option<Rehearsed>,
+    (rehearsed, mut notes): (Option<Rehearsed>, Notes),
     has_commands: bool,
     scenario: &mut Scenario,
 ) -> Result<Notes, Problem> {
@@ -37,9 +37,9 @@ pub(super) fn add_users(
         )
         .help("`--set known=[]` shows the failure; fix it, or leave that service out"));
     }
-    let mut rehearsed = rehearsed.unwrap_or_default();
+    let rehearsed = rehearsed.unwrap_or_default();
     // Test commands exercise a stack in the place of its users.
-    rehearsed.untested.retain(|it| {
+    notes.untested.retain(|it| {
         !has_commands
             || ![Sign::AllRefused, Sign::OnlyEntries, Sign::UnusedDatabase, Sign::UnusedPort]
                 .contains(&it.sign)
@@ -52,7 +52,7 @@ pub(super) fn add_users(
     }
     if !rehearsed.has_users() && rehearsed.suite.is_none() && !has_commands {
         scenario.params.remove("stack");
-        return Ok(Notes { guesses: Vec::new(), gaps: rehearsed.guesses, untested: rehearsed.untested });
+        return Ok(Notes { guesses: Vec::new(), gaps: notes.guesses, untested: notes.untested });
     }
     let has_own_network = scenario.network.is_some() || scenario.disk.sync.is_some();
     set(&mut scenario.params, "has-own-network", has_own_network.into());
@@ -64,7 +64,7 @@ pub(super) fn add_users(
         scenario.phases.finish = scenario.phases.finish.max(stack::LONGEST_JUDGING);
         turn_off_recovers(scenario);
     }
-    Ok(Notes { guesses: rehearsed.guesses, gaps: Vec::new(), untested: rehearsed.untested })
+    Ok(notes)
 }
 
 /// A test command or the check of a stack may take as long as it likes.

@@ -1,6 +1,5 @@
 //! The real files that a run reads. A saved plan lists them, because it repeats only while they stay the same.
 
-use std::collections::BTreeMap;
 use std::io;
 use std::path::{Path, PathBuf};
 use std::sync::{Arc, Mutex, PoisonError};
@@ -25,16 +24,16 @@ const NAMED_MAX: usize = 8;
 /// Runs the plan, and adds the files that it has read to its `params`.
 pub(crate) fn record(mut programs: Programs, plan: &mut Plan) {
     let settings = programs.settings.clone();
-    let named: RealFiles = launches(&settings).flat_map(Launch::named_files).collect();
+    let named: RealFiles = settings.launches().flat_map(Launch::named_files).collect();
     let opened = Arc::new(Mutex::new(named));
     programs.opened = Some(opened.clone());
     EndlessTurns::settle(|| {
         drop(MonitoredRun::new(&programs, &Arc::new(plan.clone()), Tracing::Off).finish());
     });
     let opened = opened.lock().unwrap_or_else(PoisonError::into_inner);
-    let images = images(&settings);
+    let images = settings.images();
     let is_of_image = |real: &Path| {
-        launches(&settings).filter_map(|it| it.container.image()).any(|it| real.starts_with(&it.files.root))
+        settings.launches().filter_map(|it| it.container.image()).any(|it| real.starts_with(&it.files.root))
     };
     let inputs = opened
         .iter()
@@ -48,7 +47,7 @@ pub(crate) fn record(mut programs: Programs, plan: &mut Plan) {
 
 /// A warning that names the inputs of a plan that differ on this computer; `None` if all are equal.
 pub(super) fn differences(settings: &SystemSettings, plan: &Plan) -> Option<String> {
-    let (mut differences, images) = (variables::differences(&plan.params), images(settings));
+    let (mut differences, images) = (variables::differences(&plan.params), settings.images());
     for (path, recorded) in plan.params.get(INPUTS).and_then(toml::Value::as_table).into_iter().flatten() {
         if path == PROCESSOR {
             let (then, now) = (recorded.as_str().unwrap_or_default(), stormglass_linux::real_processor());
@@ -61,7 +60,7 @@ pub(super) fn differences(settings: &SystemSettings, plan: &Plan) -> Option<Stri
             continue;
         }
         // Groups can see different files at one path.
-        let mut candidates: Vec<PathBuf> = launches(settings).map(|launch| launch.real(path)).collect();
+        let mut candidates: Vec<PathBuf> = settings.launches().map(|launch| launch.real(path)).collect();
         candidates.sort();
         candidates.dedup();
         let found: Vec<_> =
@@ -83,29 +82,10 @@ pub(super) fn differences(settings: &SystemSettings, plan: &Plan) -> Option<Stri
     (!differences.is_empty()).then(|| format!("{heading}\n  {}", differences.join("\n  ")))
 }
 
-/// The digest of each image, by its key among the inputs.
-pub(crate) fn images(settings: &SystemSettings) -> BTreeMap<String, String> {
-    let images = launches(settings).filter_map(|launch| launch.container.image.as_ref());
-    images.map(|(name, image)| (format!("the image {name}"), image.digest.clone())).collect()
-}
-
-fn launches(settings: &SystemSettings) -> impl Iterator<Item = &Launch> {
-    let of_client = settings.client.as_ref().and_then(|client| client.launch());
-    settings
-        .groups
-        .iter()
-        .flat_map(|group| &group.versions)
-        .map(|version| &version.launch)
-        .chain(of_client)
-        .chain(&settings.script)
-        .chain(settings.checker.as_ref())
-}
-
 /// The size and checksum of an ordinary file: `1024 bytes, CRC-32 0a1b2c3d`. For a folder, those of its names.
 fn fingerprint(path: &Path, settings: &SystemSettings) -> io::Result<String> {
     if path.is_dir() {
-        let names = settings.listings.of(path);
-        let checksum = crc32fast::hash(names.join("/".as_ref()).as_encoded_bytes());
+        let (names, checksum) = (settings.listings.of(path), settings.listings.checksum(path));
         return Ok(format!("{} names, CRC-32 {checksum:08x}", names.len()));
     }
     checksum(path)

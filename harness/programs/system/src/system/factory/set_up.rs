@@ -10,6 +10,7 @@
 use std::collections::BTreeMap;
 use std::sync::{Arc, Mutex, PoisonError};
 
+use serde::{Deserialize, Serialize};
 use stormglass_core::random::Seed;
 use stormglass_core::time::{Duration, Time};
 use stormglass_core::verdict::Verdict;
@@ -29,11 +30,11 @@ use toml::{Table, Value};
 
 use super::additions::{add_users, set, turn_off_recovers};
 use super::commands::find;
-use super::inputs;
 use super::programs::Programs;
 use super::rehearsal::{self, Stage};
 use crate::system::checks::monitors;
 use crate::system::host::cluster_state::ClusterState;
+use crate::system::host::memo::Memo;
 use crate::system::nodes::ProgramNode;
 use crate::system::settings::group::Group;
 use crate::system::survey::Notes;
@@ -58,17 +59,22 @@ const CLIENTS_FOR_COMMANDS: u32 = 5;
 static KNOWN: Mutex<BTreeMap<String, Result<Start, Problem>>> = Mutex::new(BTreeMap::new());
 
 /// What a boot without faults has shown.
-#[derive(Clone)]
+#[derive(Clone, Debug, Serialize, Deserialize)]
 struct Start {
     /// The time that the nodes take to start.
     span: Duration,
     lacks_roles: bool,
+    /// Its sentences are in `notes`.
     rehearsed: Option<Rehearsed>,
+    notes: Notes,
+    /// Whether the run has no verdict, which a limit of real time could have caused.
+    is_sound: bool,
 }
 
 impl Start {
-    fn until(end: Time) -> Start {
-        Start { span: end.since(Time::ZERO), lacks_roles: false, rehearsed: None }
+    fn until(end: Time, run: &MonitoredRun<Programs>) -> Start {
+        let (span, is_sound) = (end.since(Time::ZERO), run.verdicts().is_empty());
+        Start { span, lacks_roles: false, rehearsed: None, notes: Notes::default(), is_sound }
     }
 }
 
@@ -92,7 +98,7 @@ pub(crate) fn complete(scenario: &mut Scenario) -> Result<Notes, Problem> {
             set(&mut scenario.params, "lacks-roles", true.into());
         }
         if programs.settings.stack.is_some() {
-            notes = add_users(&programs, start.rehearsed, has_commands, scenario)?;
+            notes = add_users(&programs, (start.rehearsed, start.notes), has_commands, scenario)?;
         }
     }
     if is_measured || has_commands {
@@ -224,9 +230,17 @@ fn calm_plan(programs: &Programs, scenario: &Scenario) -> Result<Plan, Problem> 
 fn measure(scenario: &Scenario) -> Result<Start, Problem> {
     let programs = Programs::read(&scenario.params)?;
     let plan = calm_plan(&programs, scenario)?;
-    let key = format!("{plan:?} {:?}", inputs::images(&programs.settings));
+    let key = format!("{plan:?} {:?}", programs.settings.images());
     let known = KNOWN.lock().unwrap_or_else(PoisonError::into_inner).get(&key).cloned();
-    let found = known.unwrap_or_else(|| EndlessTurns::settle(|| boot(&programs, plan.clone())));
+    let found = known.unwrap_or_else(|| {
+        let memo = Memo::of("start", &plan, &programs.settings);
+        if let Some(start) = memo.as_ref().and_then(Memo::read) {
+            return Ok(start);
+        }
+        let start = EndlessTurns::settle(|| boot(&programs, plan.clone()))?;
+        memo.filter(|_| start.is_sound && !start.notes.have_secret()).and_then(|it| it.write(&start));
+        Ok(start)
+    });
     KNOWN.lock().unwrap_or_else(PoisonError::into_inner).insert(key, found.clone());
     found
 }
@@ -271,7 +285,7 @@ fn boot(programs: &Programs, plan: Plan) -> Result<Start, Problem> {
                 ));
             }
             // The runs will report it.
-            Some(Verdict::Violated(_)) => return Ok(Start::until(now)),
+            Some(Verdict::Violated(_)) => return Ok(Start::until(now, &run)),
             _ => {}
         }
         let is_ready = |&id| {
@@ -281,7 +295,7 @@ fn boot(programs: &Programs, plan: Plan) -> Result<Start, Problem> {
             && !has_commands
             && plan.cluster.nodes().iter().all(is_ready)
         {
-            return Ok(Start::until(now));
+            return Ok(Start::until(now, &run));
         }
         let state: &mut ClusterState = run.world_mut().commons().state();
         if std::mem::replace(&mut progress, state.progress) != progress {
@@ -300,7 +314,9 @@ fn boot(programs: &Programs, plan: Plan) -> Result<Start, Problem> {
                 .for_each(|it| it("the first start: the requests and tests are tried without faults"));
             let rehearsed = Stage::of(&mut run, now)
                 .map(|mut stage| rehearsal::rehearse(&mut stage, last.since(Time::ZERO)));
-            return Ok(Start { lacks_roles, rehearsed: rehearsed.transpose()?, ..Start::until(last) });
+            let mut rehearsed = rehearsed.transpose()?;
+            let notes = rehearsed.as_mut().map(Notes::take_from).unwrap_or_default();
+            return Ok(Start { lacks_roles, rehearsed, notes, ..Start::until(last, &run) });
         }
     }
     let is_signalled = run.world_mut().commons().state::<ClusterState>().is_signalled;

@@ -21,7 +21,7 @@ impl Launch {
     /// The settings of the machine of a node or client.
     pub(crate) fn config(&self, member: &Member) -> Config {
         let mut config = Config::new(&member.own_hostname(), ip_of(member.address));
-        config.host.is_audited = stormglass_explore::is_audit();
+        config.host.visits_after.take_if(|_| stormglass_explore::is_audit());
         config.hosts = member.layout.hosts();
         config.cores = self.cores;
         config.syncs_names = self.syncs_names || self.is_ext4;

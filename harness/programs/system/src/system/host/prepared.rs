@@ -65,6 +65,8 @@ impl Recipe {
         let mut config = launch.config(&first);
         config.hosts.retain(|&(address, _)| address == config.address);
         (config.traces_calls, config.host.neighbourhood) = (false, Default::default());
+        // The files serve audits too.
+        config.host.visits_after = None;
         let mut files = launch.files_for(&first);
         files.retain(|file| !machine.is_on_disk(&file.path));
         Recipe {

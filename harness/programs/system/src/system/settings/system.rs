@@ -1,5 +1,6 @@
 //! All settings of the system.
 
+use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use stormglass_core::clock::EPOCH;
@@ -48,6 +49,24 @@ pub(crate) struct SystemSettings {
 }
 
 impl SystemSettings {
+    /// The digest of each image, by its key among the inputs of a plan.
+    pub(crate) fn images(&self) -> BTreeMap<String, String> {
+        let images = self.launches().filter_map(|launch| launch.container.image.as_ref());
+        images.map(|(name, image)| (format!("the image {name}"), image.digest.clone())).collect()
+    }
+
+    /// All that its hosts can start.
+    pub(crate) fn launches(&self) -> impl Iterator<Item = &Launch> {
+        let of_client = self.client.as_ref().and_then(|client| client.launch());
+        self.groups
+            .iter()
+            .flat_map(|group| &group.versions)
+            .map(|version| &version.launch)
+            .chain(of_client)
+            .chain(&self.script)
+            .chain(self.checker.as_ref())
+    }
+
     /// Reads the settings, and finds the programs and files that they name.
     pub(crate) fn read(params: &toml::Table) -> Result<SystemSettings, Problem> {
         stormglass_linux::visit::share_heap();

@@ -32,14 +32,21 @@ pub(crate) struct Item {
 
 /// The folder of the cache. It may not exist yet.
 pub(crate) fn folder() -> io::Result<PathBuf> {
-    let folder = |variable| env::var_os(variable).filter(|value| !value.is_empty()).map(PathBuf::from);
-    let caches = || folder("XDG_CACHE_HOME").or_else(|| Some(folder("HOME")?.join(".cache")));
     let missing = "there is no folder for packages, because HOME is not set; set STORMGLASS_PACKAGES";
-    let cache = folder("STORMGLASS_PACKAGES").or_else(|| Some(caches()?.join("stormglass/packages")));
+    let cache = folder_in("STORMGLASS_PACKAGES").or_else(|| Some(of_user()?.join("packages")));
     std::path::absolute(cache.ok_or_else(|| io::Error::other(missing))?)
 }
 
-/// The same folder, which is created if necessary.
+/// The folder for all that Stormglass caches for this user.
+pub(crate) fn of_user() -> Option<PathBuf> {
+    Some(folder_in("XDG_CACHE_HOME").or_else(|| Some(folder_in("HOME")?.join(".cache")))?.join("stormglass"))
+}
+
+fn folder_in(variable: &str) -> Option<PathBuf> {
+    env::var_os(variable).filter(|value| !value.is_empty()).map(PathBuf::from)
+}
+
+/// The folder of the cache, which is created if necessary.
 ///
 /// # Errors
 /// If there is none, or nothing can be unpacked into it.

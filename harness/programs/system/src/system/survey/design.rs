@@ -50,10 +50,7 @@ impl Design {
     pub(super) fn new(mut calm: Plan, notes: Notes, run: Run<'_>) -> Option<Design> {
         let settings = Settings::read(&calm.params).ok()?;
         let (stack, rehearsed) = settings.stack.as_ref().zip(settings.set_up.stack.as_ref())?;
-        if calm.topology.is_none() && !settings.set_up.has_own_network {
-            (calm.network, calm.disk.sync) = (Network::default(), Latency::Constant(SYNC));
-            calm.network.link.latency = Latency::Constant(LATENCY);
-        }
+        place_on_one_machine(&mut calm, &settings);
         let (guesses, gaps) = (notes.guesses, notes.untested.iter().map(Note::sentence).collect());
         let overview = Resilience {
             guesses,
@@ -101,6 +98,13 @@ impl Design {
         design.overview.planned = design.settings.len();
         design.overview.until_last_cell = design.overview.until_last_cell.max(1);
         Some(design)
+    }
+
+    /// One that can only conduct these experiments.
+    pub(super) fn of_settings(settings: Vec<Setting>, mut calm: Plan) -> Option<Design> {
+        let of_system = Settings::read(&calm.params).ok()?;
+        place_on_one_machine(&mut calm, &of_system);
+        Some(Design { calm, overview: Resilience::default(), settings, calm_runs: Vec::new() })
     }
 
     /// Returns what it has seen, if it passes. Otherwise each further experiment would show the same failure.
@@ -221,5 +225,12 @@ impl Design {
         tries.truncate((stack.tries as usize).min(9_000_usize.saturating_sub(self.settings.len())));
         tries.sort_by_key(|setting| setting.fault.as_ref().map(|fault| fault.at));
         self.settings.extend(tries);
+    }
+}
+
+fn place_on_one_machine(calm: &mut Plan, settings: &Settings) {
+    if calm.topology.is_none() && !settings.set_up.has_own_network {
+        (calm.network, calm.disk.sync) = (Network::default(), Latency::Constant(SYNC));
+        calm.network.link.latency = Latency::Constant(LATENCY);
     }
 }

@@ -1,5 +1,6 @@
 //! The plan of an experiment: what drives the stack, one fault, and the check of the recovery.
 
+use serde::{Deserialize, Serialize};
 use stormglass_core::id::ClientId;
 use stormglass_core::time::{Duration, Time};
 use stormglass_explore::resilience::ExperimentKind;
@@ -19,7 +20,7 @@ const BRIEF_HOLD: Duration = Duration::from_secs(5);
 /// The ids of the steps follow those of all drawn operations.
 const FIRST_ID: u64 = 1 << 30;
 
-#[derive(Clone)]
+#[derive(Clone, Debug, Serialize, Deserialize)]
 pub(super) struct Setting {
     pub(super) kind: ExperimentKind,
     pub(super) name: String,
@@ -33,7 +34,7 @@ pub(super) struct Setting {
     pub(super) interruptions: Vec<(Time, StackStep)>,
 }
 
-#[derive(Clone, Copy, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub(super) enum Driver {
     Users(Duration),
     /// Users who write no markers.

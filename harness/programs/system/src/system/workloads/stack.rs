@@ -11,7 +11,7 @@ pub(crate) const STEPS: &str = "stack";
 /// The last phase has this much time. Only what the users need of it is simulated.
 pub(crate) const LONGEST_JUDGING: Duration = Duration::from_secs(3_600);
 
-#[derive(Clone, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case", deny_unknown_fields)]
 pub(crate) enum StackStep {
     /// The users begin to send requests.
@@ -36,7 +36,7 @@ pub(crate) enum StackStep {
     Recover(Recover),
 }
 
-#[derive(Clone, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case", deny_unknown_fields, default)]
 pub(crate) struct Recover {
     /// Whether the suite must pass afterwards.
@@ -97,7 +97,7 @@ impl Hold {
 }
 
 /// A fault has two cells if both the suite and users can supply its traffic.
-#[derive(Clone, Copy, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub(crate) enum Figures {
     #[default]
