@@ -37,6 +37,12 @@ bench-copies older *parts:
     cargo build --release --no-default-features
     python3 -B harness/programs/system/benches/copies.py target/release/stormglass {{quote(older)}} {{parts}}
 
+# Compares the waits for a stack with an older command, and the digests of both kinds of system calls: `just bench-waiting OLDER replay`.
+[private]
+bench-waiting older *parts: orders-images
+    cargo build --release --no-default-features
+    STORMGLASS_PACKAGES={{quote(packages)}} python3 -B harness/programs/system/benches/waiting.py target/release/stormglass {{quote(older)}} {{parts}}
+
 # Compares how soon reported bugs are found, and what sweeps cost, with an older command: `just bench-search OLDER bugs`. All parts take hours.
 [private]
 bench-search older *parts:
