@@ -92,7 +92,7 @@ pub fn with_timeline(case: &Case, mut report: Report) -> Report {
         return report;
     }
     let tracing = repeat::tracing(report.stats.events, report.verdict.violation().and_then(|it| it.at));
-    if crate::survey::is_experiment(report.seed) {
+    if crate::prepare::survey::index_of(report.seed).is_some() {
         let again = audit::verified(&SeedOf(case, report.seed), report.clone(), tracing);
         return again.map_or_else(
             |_| report.clone(),
