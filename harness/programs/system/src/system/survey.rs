@@ -30,6 +30,7 @@ use stormglass_explore::survey::{Conducted, Lab, Survey};
 use stormglass_explore::{Look, Report};
 use stormglass_files::programs::rehearsed::Rehearsed;
 use stormglass_plan::plan::Plan;
+use stormglass_plan::scenario::Scenario;
 use stormglass_plan::secrets::has_secret;
 use stormglass_subject::Simulation;
 
@@ -75,14 +76,17 @@ impl Notes {
 pub(crate) struct StackSurvey {
     observe: Observe,
     notes: Notes,
+    /// What decides the design apart from the plan: a known failure lets a calm run pass.
+    key: String,
     design: OnceLock<Option<Design>>,
     /// What an earlier command has designed. It lacks the overview and the calm runs.
     remembered: OnceLock<Option<Design>>,
 }
 
 impl StackSurvey {
-    pub(crate) const fn new(observe: Observe, notes: Notes) -> StackSurvey {
-        StackSurvey { observe, notes, design: OnceLock::new(), remembered: OnceLock::new() }
+    pub(crate) fn new(observe: Observe, notes: Notes, scenario: &Scenario) -> StackSurvey {
+        let key = format!("experiments {:?}", scenario.known);
+        StackSurvey { observe, notes, key, design: OnceLock::new(), remembered: OnceLock::new() }
     }
 
     fn design(&self, lab: &dyn Lab) -> Option<&Design> {
@@ -92,7 +96,7 @@ impl StackSurvey {
             let design = Design::new(calm.clone(), self.notes.clone(), &run)?;
             let is_sound = design.calm_runs.iter().all(|(_, report, _)| report.verdict.is_ok());
             if is_sound && !design.settings.iter().any(|it| has_secret(&it.name) || has_secret(&it.title)) {
-                with_memo(&calm, |memo| memo.write(&design.settings));
+                self.with_memo(&calm, |memo| memo.write(&design.settings));
             }
             Some(design)
         };
@@ -102,10 +106,15 @@ impl StackSurvey {
     /// A single experiment needs no calm runs if its setting is remembered.
     fn experiments(&self, lab: &dyn Lab) -> Option<&Design> {
         let read = || {
-            lab.calm_plan().and_then(|calm| Design::of_settings(with_memo(&calm, |memo| memo.read())?, calm))
+            lab.calm_plan()
+                .and_then(|calm| Design::of_settings(self.with_memo(&calm, |memo| memo.read())?, calm))
         };
         let remembered = self.design.get().is_none().then(|| self.remembered.get_or_init(read).as_ref());
         remembered.flatten().or_else(|| self.design(lab))
+    }
+
+    fn with_memo<T>(&self, calm: &Plan, work: impl FnOnce(Memo<'_>) -> Option<T>) -> Option<T> {
+        work(Memo::of(&self.key, calm, &SystemSettings::read(&calm.params).ok()?)?)
     }
 
     fn observe(&self, lab: &dyn Lab, plan: &Plan, shared: Time) -> (Report, Option<Observed>) {
@@ -121,10 +130,6 @@ impl StackSurvey {
         let (report, observed) = self.observe(lab, &setting.plan(&design.calm), setting.shared(&design.calm));
         Run { setting, report, observed }
     }
-}
-
-fn with_memo<T>(calm: &Plan, work: impl FnOnce(Memo<'_>) -> Option<T>) -> Option<T> {
-    work(Memo::of("experiments", calm, &SystemSettings::read(&calm.params).ok()?)?)
 }
 
 impl Survey for StackSurvey {

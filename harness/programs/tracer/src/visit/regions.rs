@@ -72,10 +72,13 @@ impl Region {
     }
 
     /// A child of `fork` would change the memory of its parent. The standard library starts commands with `posix_spawn`, which is safe.
+    /// A core dump would take minutes for the size of the heap.
     fn hidden_from_children(self) -> Region {
         let Range { start, end } = self.addresses;
-        // SAFETY: the advice changes nothing in this process.
-        unsafe { libc::madvise(start as _, (end - start) as usize, libc::MADV_DONTFORK) };
+        for advice in [libc::MADV_DONTFORK, libc::MADV_DONTDUMP] {
+            // SAFETY: the advice changes nothing in this process.
+            unsafe { libc::madvise(start as _, (end - start) as usize, advice) };
+        }
         self
     }
 }

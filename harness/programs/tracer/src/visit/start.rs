@@ -68,12 +68,7 @@ pub fn run_main<T: Send + 'static>(main: fn() -> T) -> T {
 
 fn prepare() -> Result<Region, &'static str> {
     const LAYOUT: &str = "Linux does not place this process apart from programs; allow random addresses, and raise `ulimit -Hs`";
-    // Some allocators ask for low addresses, which programs may use too. So this comes before the first allocation.
-    let (start, flags) =
-        (1 << 16, libc::MAP_PRIVATE | libc::MAP_ANONYMOUS | libc::MAP_NORESERVE | libc::MAP_FIXED_NOREPLACE);
-    // SAFETY: the mapping replaces nothing.
-    let reserved =
-        unsafe { libc::mmap(start as _, (ZONE.start - start) as usize, libc::PROT_NONE, flags, -1, 0) };
+    let has_reserved = reserve_low_addresses();
     let restarted = std::env::var(RESTARTED).ok();
     let restarted = restarted
         .and_then(|it| it.split_once(' ').and_then(|(one, other)| one.parse().ok().zip(other.parse().ok())));
@@ -94,12 +89,24 @@ fn prepare() -> Result<Region, &'static str> {
         }
         return Err(LAYOUT);
     }
-    if reserved as u64 != start || !objects().iter().all(|it| ZONE.contains(&it.variables().start)) {
+    if !has_reserved || !objects().iter().all(|it| ZONE.contains(&it.variables().start)) {
         return Err(LAYOUT);
     }
     // SAFETY: there is no other thread.
     unsafe { Region::in_place(variables.clone(), variables.start) }
         .ok_or("Linux does not share the variables of this process")
+}
+
+/// Some allocators ask for low addresses, which programs may use too. So this comes before the first allocation after the restart.
+fn reserve_low_addresses() -> bool {
+    let (start, flags) =
+        (1 << 16, libc::MAP_PRIVATE | libc::MAP_ANONYMOUS | libc::MAP_NORESERVE | libc::MAP_FIXED_NOREPLACE);
+    let has_restarted = getrlimit(Resource::RLIMIT_STACK).is_ok_and(|(soft, _)| soft == STACK_LIMIT);
+    // SAFETY: the mapping replaces nothing.
+    has_restarted
+        && unsafe { libc::mmap(start as _, (ZONE.start - start) as usize, libc::PROT_NONE, flags, -1, 0) }
+            as u64
+            == start
 }
 
 fn check_platform() -> Result<(), &'static str> {

@@ -207,7 +207,7 @@ impl Tested {
                     .to_owned(),
             );
         }
-        let survey = has_survey.then(|| Box::new(StackSurvey::new(observe, notes)) as _);
+        let survey = has_survey.then(|| Box::new(StackSurvey::new(observe, notes, &scenario)) as _);
         Ok(Adapted { subject, scenario, survey, notes: untested, warnings })
     }
 }

@@ -49,10 +49,13 @@ pub(crate) fn note(real: &Path) {
     }
 }
 
+pub(super) fn all() -> BTreeSet<PathBuf> {
+    READ.lock().unwrap_or_else(PoisonError::into_inner).clone()
+}
+
 /// Adds the real files that runs of this process have read, each with its size and checksum.
 pub fn add_files_read(files: &mut BTreeMap<String, String>) {
-    let read = READ.lock().unwrap_or_else(PoisonError::into_inner).clone();
-    for path in read.iter().filter_map(|path| path.to_str()) {
+    for path in all().iter().filter_map(|path| path.to_str()) {
         files.entry(path.to_owned()).or_insert_with(|| checksum(path.as_ref()).unwrap_or_default());
     }
 }

@@ -3,7 +3,7 @@
 //! An entry has the checksum of all that decides its result: the executable, the machine, the images and the plan. It also lists every real file at which
 //! programs have looked. An entry that does not fit, or is damaged, is not used.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::fmt::Debug;
 use std::fs::DirBuilder;
 use std::io::Write;
@@ -16,6 +16,7 @@ use sha2::{Digest, Sha256};
 use stormglass_linux::{Listings, looked_up, real_processor};
 use stormglass_plan::plan::Plan;
 
+use super::files_read;
 use crate::system::settings::system::SystemSettings;
 use crate::system::software::cache;
 
@@ -32,6 +33,8 @@ pub(crate) struct Memo<'s> {
 struct Entry<T> {
     stamps: BTreeMap<PathBuf, String>,
     listings: BTreeMap<PathBuf, u32>,
+    /// The files that programs have read, which a hunt or a fleet must know too.
+    read: BTreeSet<PathBuf>,
     value: T,
 }
 
@@ -51,12 +54,15 @@ impl<'s> Memo<'s> {
     pub(crate) fn read<T: DeserializeOwned>(&self) -> Option<T> {
         let text = std::fs::read_to_string(&self.file).ok()?;
         let (_, text) = text.split_once('\n').filter(|(sum, text)| *sum == checksum(text.as_bytes()))?;
-        serde_json::from_str::<Entry<T>>(text).ok().filter(|it| self.fits(it)).map(|it| it.value)
+        let entry = serde_json::from_str::<Entry<T>>(text).ok().filter(|it| self.fits(it))?;
+        entry.read.iter().for_each(|path| files_read::note(path));
+        Some(entry.value)
     }
 
     /// If that fails, the next command only takes longer.
     pub(crate) fn write<T: Serialize + DeserializeOwned + Debug>(&self, value: &T) -> Option<()> {
-        let entry = Entry { stamps: looked_up::all(), listings: Listings::all(), value };
+        let entry =
+            Entry { stamps: looked_up::all(), listings: Listings::all(), read: files_read::all(), value };
         let text = serde_json::to_string(&entry).ok().filter(|_| self.fits(&entry))?;
         let read: Entry<T> = serde_json::from_str(&text).ok()?;
         (format!("{:?}", read.value) == format!("{value:?}")).then_some(())?;
