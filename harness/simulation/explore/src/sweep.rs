@@ -20,6 +20,7 @@ use stormglass_subject::Simulation;
 use crate::explain::audit::{self, Repeatable, audited_briefly, run_catching_panics};
 use crate::explain::timeline::LastSteps;
 use crate::prepare::Case;
+use crate::prepare::survey::index_of;
 use crate::report::Report;
 use crate::run::repeat;
 use running::{Running, Step, Work};
@@ -78,7 +79,9 @@ pub(crate) const fn has_failed(report: &Report) -> bool {
 /// # Errors
 /// If no plan can be drawn for the seed.
 pub fn audited(case: &Case, seed: Seed) -> Result<Report, Problem> {
-    audit::audited(&SeedOf(case, seed))
+    let run = || audit::audited(&SeedOf(case, seed));
+    // Finding the plan of an experiment has booted its stack already.
+    if index_of(seed).is_some() { case.on_own_thread(run) } else { run() }
 }
 
 /// The report with the timeline of its violation, and with what that needs. Reports of a sweep have neither.
@@ -92,7 +95,7 @@ pub fn with_timeline(case: &Case, mut report: Report) -> Report {
         return report;
     }
     let tracing = repeat::tracing(report.stats.events, report.verdict.violation().and_then(|it| it.at));
-    if crate::prepare::survey::index_of(report.seed).is_some() {
+    if index_of(report.seed).is_some() {
         let again = audit::verified(&SeedOf(case, report.seed), report.clone(), tracing);
         return again.map_or_else(
             |_| report.clone(),
