@@ -196,4 +196,5 @@ fn a_limit_of_time_says_what_it_has_left_out() {
     let (results, code) = run(&["paxos/storm", "raft/storm"]);
     assert!(results.contains("paxos/storm: the limit of time has left out 9"), "{results}");
     assert!(code == Some(3) && results.contains("1 of 2 scenarios were not started"), "{results}");
+    assert_eq!(run(&["paxos/storm"]).1, Some(3));
 }

@@ -17,7 +17,7 @@ use crate::invocation::Caller;
 use crate::library::Loaded;
 use crate::minimizing::announcement;
 use crate::progress::SweepProgress;
-use crate::stop::{self, Stoppable};
+use crate::stop::Stoppable;
 use crate::sweep_report::SweepResult;
 
 /// How many kinds of failures of one scenario are printed at once.
@@ -208,9 +208,6 @@ impl Runner<'_> {
             }
             result.tally.skipped = count.saturating_sub(result.tally.runs);
             progress.add(&result.tally);
-            if stop::is_out_of_time() {
-                result.settle_for_less(is_selected);
-            }
             // Its boots are needed only for a failure, and those of many scenarios would take too much memory.
             if result.is_expected() || results.iter().any(|it: &SweepResult| it.case.is_some()) {
                 result.case = None;

@@ -190,7 +190,7 @@ impl TestSweep<'_> {
         let left = count - (tally.runs - experiments);
         if is_cut.load(Ordering::Relaxed) && left > 0 && tally.violated == 0 {
             notice(&format!("note: {}: {TIME} has left out {left} of {count} seeds", scenario.name));
-            tally.skipped += if scenario.expect.is_ok() { 0 } else { left };
+            tally.skipped += left;
         }
         advise(scenario, &case.remarks());
         Ok(tally)

@@ -69,7 +69,7 @@ pub(crate) struct Run {
     experiments: Vec<String>,
     #[command(flatten)]
     jobs: Jobs,
-    /// End after this time, such as 90s or 10m, and say what was left out. The result is undecided if a scenario, a cell or a claim has not been tested by then
+    /// End after this time, such as 90s or 10m, and say what was left out. A run that is cut short is undecided
     #[arg(long = "for", value_name = "TIME", value_parser = time, conflicts_with_all = ["kept", "tests"], help_heading = "Execution options")]
     time: Option<Duration>,
     #[command(flatten)]
@@ -168,13 +168,12 @@ impl Run {
         }
         let report = SweepReport { stopped: stopped.then_some(scenarios), ..report };
         report.print(&side_failures, &results[printed..], out)?;
-        notes.extend(results.iter().filter_map(|it| it.left_out.clone()));
+        notes.extend(results.iter().filter(|_| stop::is_out_of_time()).filter_map(SweepResult::left_out));
         self.print_notes(&notes, out)?;
         if !self.is_tour() {
             results.iter().for_each(SweepResult::print_remarks);
         }
-        let is_cut = stopped && (!stop::is_out_of_time() || results.len() < scenarios);
-        let status = exit_status(&results, least, is_cut || results.is_empty() && !self.kept);
+        let status = exit_status(&results, least, stopped || results.is_empty() && !self.kept);
         if is_shipped_tour && status == ExitStatus::Ok {
             tour::print_next_steps(app, out)?;
         }

@@ -27,8 +27,6 @@ pub(crate) struct SweepResult {
     pub(crate) resilience: Option<Resilience>,
     /// What the runs have shown that is no verdict.
     pub(crate) remarks: Vec<String>,
-    /// What a limit of time has left out.
-    pub(crate) left_out: Option<String>,
     /// The case that still has the boots of the sweep.
     pub(crate) case: Option<Case>,
     /// The failure that was minimized while the sweep paused.
@@ -46,38 +44,20 @@ pub(super) struct FirstFailure<'r> {
 impl SweepResult {
     /// The result before the first seed.
     pub(crate) fn new(scenario: Scenario, called: String, file: Option<String>) -> SweepResult {
-        let (written_name, tally, resilience, remarks, left_out, case, early) = Default::default();
-        SweepResult {
-            scenario,
-            written_name,
-            called,
-            file,
-            tally,
-            resilience,
-            remarks,
-            left_out,
-            case,
-            early,
-        }
+        let (written_name, tally, resilience, remarks, case, early) = Default::default();
+        SweepResult { scenario, written_name, called, file, tally, resilience, remarks, case, early }
     }
 
-    /// The time is over, and a sentence says what was left out. That is no doubt if the runs so far have the evidence for all claims, and all cells.
-    pub(crate) fn settle_for_less(&mut self, is_selected: bool) {
-        let (left, surveyed) = (self.tally.skipped as usize, self.resilience.as_ref());
-        let experiments = surveyed.map_or(0, |it| it.planned - it.experiments.len());
+    /// A sentence about the runs that a limit of time has prevented, if there are any.
+    pub(crate) fn left_out(&self) -> Option<String> {
+        let left = self.tally.skipped as usize;
+        let experiments = self.resilience.as_ref().map_or(0, |it| it.planned - it.experiments.len());
         let parts = [(experiments, "experiment"), (left.saturating_sub(experiments), "seed")];
         let parts =
             Vec::from_iter(parts.into_iter().filter(|it| it.0 > 0).map(|(number, noun)| count(number, noun)));
-        self.left_out = (left > 0).then(|| {
+        (left > 0 && self.tally.found.is_none()).then(|| {
             format!("{}: the limit of time has left out {}", self.scenario.name, parts.join(" and "))
-        });
-        // The user has named each of the selected experiments.
-        let has_cells = surveyed.is_none_or(|it| {
-            it.experiments.len() >= if is_selected { it.planned } else { it.until_last_cell }
-        });
-        if self.scenario.expect.is_ok() && self.tally.runs > 0 && has_cells {
-            self.tally.skipped = 0;
-        }
+        })
     }
 
     /// Its resilience report. `replay` is the command for one of its runs, without `--seed`.
