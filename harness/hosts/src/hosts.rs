@@ -28,6 +28,7 @@
 
 mod builder;
 mod date;
+mod fast_calls;
 mod faults;
 mod guest;
 mod names;
@@ -41,8 +42,13 @@ mod script;
 mod server;
 mod test;
 
+#[doc(inline)]
+pub use crate::fast_calls;
 pub use builder::Hosts;
 pub use date::Date;
+#[cfg(all(target_os = "linux", target_arch = "x86_64"))]
+#[doc(hidden)]
+pub use fast_calls::visits;
 pub use faults::{ActiveFault, HeldMessage};
 pub use names::Names;
 pub use reports::{emit, set_role};

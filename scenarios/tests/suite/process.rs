@@ -194,7 +194,8 @@ fn a_limit_of_time_says_what_it_has_left_out() {
         (String::from_utf8(output.stdout).unwrap(), output.status.code())
     };
     let (results, code) = run(&["paxos/storm", "raft/storm"]);
-    assert!(results.contains("paxos/storm: the limit of time has left out 9"), "{results}");
+    assert!(results.contains("the limit of time has left out 9"), "{results}");
     assert!(code == Some(3) && results.contains("1 of 2 scenarios were not started"), "{results}");
-    assert_eq!(run(&["paxos/storm"]).1, Some(3));
+    let (results, code) = run(&["paxos/storm"]);
+    assert!(code == Some(0) && results.contains("the limit of time has left out 9"), "{results}");
 }

@@ -9,7 +9,7 @@ use stormglass_explore::{Case, Report, Sweep};
 use stormglass_report::Tally;
 use stormglass_report::resilience::{self, Resilience, selector};
 use stormglass_runner::output::announce;
-use stormglass_runner::surveying::{Extent, Surveying};
+use stormglass_runner::surveying::{Extent, Surveying, accept_cut};
 use stormglass_runner::sweeping::{self, Sweeping};
 
 use crate::exit::{ExitStatus, UsageError};
@@ -17,7 +17,7 @@ use crate::invocation::Caller;
 use crate::library::Loaded;
 use crate::minimizing::announcement;
 use crate::progress::SweepProgress;
-use crate::stop::Stoppable;
+use crate::stop::{self, Stoppable};
 use crate::sweep_report::SweepResult;
 
 /// How many kinds of failures of one scenario are printed at once.
@@ -115,6 +115,8 @@ impl Runner<'_> {
                 break;
             }
 
+            stormglass_explore::costs::begin();
+            let mut has_shown_cells = false;
             let (announces, mut announced) = (self.announces, 0);
             let mut announce_new = |tally: &Tally, resilience: Option<&Resilience>| {
                 let Some(caller) = announces.filter(|_| loaded.scenario.expect.is_ok()) else { return };
@@ -143,9 +145,10 @@ impl Runner<'_> {
                     announce_new(&result.tally, Some(so_far));
                     resilience::news(so_far).iter().for_each(|it| announce(&format!("{name}: {it}")));
                     let has_storms = result.tally.violated == 0 && loaded.scenario.nemesis.is_some();
-                    let (done, has_cells) =
-                        (so_far.experiments.len(), !is_selected && so_far.until_last_cell > 1);
-                    if has_cells && done == so_far.until_last_cell && (done < so_far.planned || has_storms) {
+                    let has_cells = !is_selected && so_far.until_last_cell > 1;
+                    let has_more = so_far.experiments.len() < so_far.planned || has_storms;
+                    if has_cells && has_more && !has_shown_cells && so_far.has_all_cells() {
+                        has_shown_cells = true;
                         result.resilience = Some(so_far.clone());
                         self.cells.inspect(|announce| announce(&result));
                     }
@@ -208,6 +211,9 @@ impl Runner<'_> {
             }
             result.tally.skipped = count.saturating_sub(result.tally.runs);
             progress.add(&result.tally);
+            if stop::is_out_of_time() {
+                result.left_out = accept_cut(&loaded.scenario, &mut result.tally, result.resilience.as_mut());
+            }
             // Its boots are needed only for a failure, and those of many scenarios would take too much memory.
             if result.is_expected() || results.iter().any(|it: &SweepResult| it.case.is_some()) {
                 result.case = None;

@@ -58,6 +58,7 @@ fn resilience() -> Resilience {
         seed: Seed(seed),
         name: format!("{service}/{}", fault.name()),
         is_provisional: false,
+        work: 0,
         kind: ExperimentKind::Cell(service.to_owned(), fault),
         title: format!("`{service}` is {}", fault.words()),
         verdict: Verdict::Ok,

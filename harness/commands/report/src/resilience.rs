@@ -160,7 +160,8 @@ impl<'r> Surveyed<'r> {
 
     /// How the cells were measured, and how many other experiments there were.
     fn method(&self) -> String {
-        let Resilience { outage, interval, planned, left_out, experiments, .. } = self.resilience;
+        let Resilience { outage, interval, planned, left_out, beyond_work, experiments, .. } =
+            self.resilience;
         let tries = experiments.iter().filter(|it| it.kind == ExperimentKind::Try).count();
         let cells = (!self.rows().is_empty()).then(|| match &self.resilience.suite {
             Some(suite) => format!("Each fault of a service lasts {outage}, while the suite `{suite}` runs again and again. Its pauses of a few seconds limit the precision of the times."),
@@ -170,9 +171,10 @@ impl<'r> Surveyed<'r> {
             format!("Further runs with one fault each, at a call, in a rush or for a long time: {tries}.")
         });
         let more = (*left_out > 0).then(|| format!("The limit `tries` has left out {left_out}."));
+        let costly = (*beyond_work > 0).then(|| format!("The limit `work` has left out {beyond_work}."));
         let missing = (experiments.len() < *planned)
             .then(|| format!("INTERRUPTED: {} experiments did not run.", planned - experiments.len()));
-        Vec::from_iter([cells, tries, more, missing].into_iter().flatten()).join(" ")
+        Vec::from_iter([cells, tries, more, costly, missing].into_iter().flatten()).join(" ")
     }
 
     pub(crate) fn replay_of(&self, experiment: &Experiment) -> String {

@@ -6,7 +6,7 @@ use std::sync::{Mutex, MutexGuard, Once, PoisonError};
 use std::thread;
 use std::time::{Duration, Instant};
 
-use stormglass_explore::Sweep;
+use stormglass_explore::{Sweep, costs};
 use stormglass_plan::boot::GROUP;
 use stormglass_report::result::Tally;
 
@@ -62,7 +62,11 @@ impl Progress {
 
     /// Shows how many of all runs have ended, and how long the others will take at the same pace.
     pub fn show_count(&mut self, name: &str, (done, all): (usize, usize), what: &str) {
-        self.show(&format!("{name}: {done} of {all} {what}{}", time_left(self.began.elapsed(), done, all)));
+        self.show(&format!(
+            "{name}: {done} of {all} {what}{}{}",
+            time_left(self.began.elapsed(), done, all),
+            costliest()
+        ));
     }
 }
 
@@ -100,6 +104,12 @@ impl Drop for Steady {
 fn time_left(elapsed: Duration, done: usize, all: usize) -> String {
     let left = || elapsed.mul_f64(all.saturating_sub(done) as f64 / done as f64);
     if done as u64 >= FEWEST_RUNS { format!(", about {} left", rough(left())) } else { String::new() }
+}
+
+fn costliest() -> String {
+    costs::largest()
+        .map(|(program, share)| format!("; {program} does {share} % of the work"))
+        .unwrap_or_default()
 }
 
 impl Drop for Progress {
@@ -231,7 +241,12 @@ impl SweepProgress {
             let scope = if is_last { "" } else { " in this scenario" };
             Some(format!(", about {} left{scope}", rough(estimate.update(tally.runs, elapsed)?)))
         });
-        format!("{scenario}: {runs} of {} seeds{}", self.seeds.max(runs), left.unwrap_or_default())
+        format!(
+            "{scenario}: {runs} of {} seeds{}{}",
+            self.seeds.max(runs),
+            left.unwrap_or_default(),
+            costliest()
+        )
     }
 }
 

@@ -1,16 +1,22 @@
 //! Runs the experiments of a stack. A sweep of storms needs only their cells.
 
 use std::collections::BTreeSet;
-use std::ops::ControlFlow;
+use std::ops::{ControlFlow, Range};
 use std::sync::atomic::{AtomicBool, Ordering};
 
+use stormglass_core::finding::Sign;
 use stormglass_explore::identity::Identity;
 use stormglass_explore::resilience::{Experiment, LONG_OUTAGE, Resilience};
-use stormglass_explore::survey::{has_survey, select, start_confirming, start_experiments, start_survey};
+use stormglass_explore::survey::{
+    has_survey, seeds_of, select, start_confirming, start_experiments, start_survey,
+};
 use stormglass_explore::{Case, Report};
 use stormglass_plan::problem::Problem;
 use stormglass_plan::scenario::Scenario;
+use stormglass_report::Tally;
+use stormglass_report::totals::Seen;
 
+use crate::output::count;
 use crate::progress::{self, Progress};
 use crate::sweeping::follow;
 
@@ -23,6 +29,8 @@ pub enum Extent {
     All,
     /// Those with these names, or whose names begin with one of them.
     Named(Vec<String>),
+    /// Those with these seeds, whatever they cost.
+    Seeds(Range<u64>),
 }
 
 impl Extent {
@@ -37,6 +45,42 @@ impl Extent {
     }
 }
 
+/// The seeds of the experiments that [`Extent::Cells`] leaves out. The runs without faults are made for that.
+///
+/// # Errors
+/// If they have no result.
+pub fn seeds_of_tries(case: &Case) -> Result<Range<u64>, Problem> {
+    let mut seeds = 0..0;
+    follow(start_survey(case), None, &mut |resilience| {
+        resilience.into_iter().for_each(|it| seeds = seeds_of(it.until_last_cell..it.planned));
+        ControlFlow::Continue(())
+    })?;
+    Ok(seeds)
+}
+
+/// Lets a sweep pass that a limit of time has cut short, if it has tested what the project names. Its claims still need their evidence.
+/// Returns a sentence about what was left out.
+pub fn accept_cut(
+    scenario: &Scenario,
+    tally: &mut Tally,
+    resilience: Option<&mut Resilience>,
+) -> Option<String> {
+    let experiments = resilience.as_ref().map_or(0, |it| it.planned - it.experiments.len());
+    let parts = [(experiments, "experiment"), ((tally.skipped as usize).saturating_sub(experiments), "seed")];
+    let parts =
+        Vec::from_iter(parts.into_iter().filter(|it| it.0 > 0).map(|(number, noun)| count(number, noun)));
+    let text = format!("the limit of time has left out {}", parts.join(" and "));
+    if tally.skipped == 0 || tally.found.is_some() {
+        return None;
+    }
+    if tally.runs > 0 && scenario.expect.is_ok() && resilience.as_ref().is_none_or(|it| it.has_all_cells()) {
+        tally.totals.add_note(Sign::OutOfTime.note("", &text), Seen::default());
+        tally.skipped = 0;
+        resilience.into_iter().for_each(|it| it.planned = it.experiments.len());
+    }
+    Some(text)
+}
+
 /// The survey of one stack.
 pub struct Surveying<'s> {
     /// The name of its scenario.
@@ -49,6 +93,15 @@ pub struct Surveying<'s> {
     pub jobs: usize,
     /// It is set if the survey should stop.
     pub stop: Option<&'s AtomicBool>,
+}
+
+/// A survey that has begun.
+struct State<'s> {
+    result: Resilience,
+    /// The failures that have had their longest wait.
+    confirmed: Vec<Option<Identity>>,
+    progress: Progress,
+    each: &'s mut dyn FnMut(&Resilience, Report),
 }
 
 impl Surveying<'_> {
@@ -66,52 +119,59 @@ impl Surveying<'_> {
         })?;
         let Some(mut result) = begun.filter(|_| !self.is_stopped()) else { return Ok(None) };
 
-        let indexes = match extent {
-            Extent::All => BTreeSet::from_iter(0..result.planned),
+        let all = 0..result.planned;
+        let chosen = match extent {
+            Extent::All => BTreeSet::from_iter(all),
             Extent::Cells => BTreeSet::from_iter(0..result.until_last_cell),
             Extent::Named(names) => {
                 let selected =
                     names.iter().map(|it| select(&result.names, it)).collect::<Result<Vec<_>, _>>()?;
                 selected.into_iter().flatten().collect()
             }
+            Extent::Seeds(seeds) => all.filter(|&it| seeds.contains(&seeds_of(it..it).start)).collect(),
         };
-        result.left_out = if *extent == Extent::All { result.left_out } else { 0 };
-        result.planned = indexes.len();
-        let (cells, mut tries): (Vec<_>, Vec<_>) =
-            indexes.into_iter().partition(|&it| it < result.until_last_cell);
-        let (mut confirmed, mut progress) = (Vec::new(), Progress::new(progress::LONG_SWEEP));
-        self.conduct(cells, &mut result, (&mut confirmed, &mut progress), each)?;
+        let is_whole = *extent == Extent::All;
+        (result.left_out, result.planned) = (if is_whole { result.left_out } else { 0 }, chosen.len());
+        let Range { start, end } = result.spare;
+        let [first, spare, mut last] = [0..start, start..end, end..result.order.len()]
+            .map(|part| Vec::from_iter(result.order[part].iter().copied().filter(|it| chosen.contains(it))));
+        let most_work = if is_whole { result.most_work } else { u64::MAX };
+        let progress = Progress::new(progress::LONG_SWEEP);
+        let mut state = State { result, confirmed: Vec::new(), progress, each };
+        self.conduct(first, u64::MAX, &mut state)?;
+        self.conduct(spare, most_work, &mut state)?;
         // It would only show the same failure again.
-        if *extent == Extent::All && result.fails_at_the_back() {
-            result.planned -= tries.extract_if(.., |it| result.names[*it] == LONG_OUTAGE).count();
+        if is_whole && state.result.fails_at_the_back() {
+            state.result.planned -= last.extract_if(.., |it| state.result.names[*it] == LONG_OUTAGE).count();
         }
-        self.conduct(tries, &mut result, (&mut confirmed, &mut progress), each)?;
-        Ok(Some(result).filter(|it| !it.experiments.is_empty()))
+        self.conduct(last, u64::MAX, &mut state)?;
+        state.result.experiments.sort_by_key(|it| it.seed);
+        Ok(Some(state.result).filter(|it| !it.experiments.is_empty()))
     }
 
-    fn conduct(
-        &self,
-        indexes: Vec<usize>,
-        result: &mut Resilience,
-        (confirmed, progress): (&mut Vec<Option<Identity>>, &mut Progress),
-        each: &mut dyn FnMut(&Resilience, Report),
-    ) -> Result<(), Problem> {
-        let mut outcome = Ok(());
-        if indexes.is_empty() || self.is_stopped() {
-            return outcome;
-        }
-        follow(start_experiments(self.case, indexes, self.jobs), self.stop, &mut |conducted| {
-            match conducted.map_or(Ok(None), |it| self.confirm(it, confirmed, progress)) {
-                Ok(Some((experiment, report))) => {
-                    result.experiments.push(experiment);
-                    each(result, report);
+    /// Runs these experiments until they have done so much work.
+    fn conduct(&self, indexes: Vec<usize>, mut work: u64, state: &mut State<'_>) -> Result<(), Problem> {
+        let (mut left, mut outcome) = (indexes.len(), Ok(()));
+        if left > 0 && work > 0 && !self.is_stopped() {
+            follow(start_experiments(self.case, indexes, self.jobs), self.stop, &mut |conducted| {
+                match conducted.map_or(Ok(None), |it| self.confirm(it, state)) {
+                    Ok(Some((experiment, report))) => {
+                        (left, work) = (left - 1, work.saturating_sub(experiment.work));
+                        state.result.experiments.push(experiment);
+                        (state.each)(&state.result, report);
+                    }
+                    Ok(None) => {}
+                    Err(problem) => outcome = Err(problem),
                 }
-                Ok(None) => {}
-                Err(problem) => outcome = Err(problem),
-            }
-            progress.show_count(self.name, (result.experiments.len(), result.planned), "experiments");
-            if outcome.is_ok() { ControlFlow::Continue(()) } else { ControlFlow::Break(()) }
-        })?;
+                let State { result, progress, .. } = state;
+                progress.show_count(self.name, (result.experiments.len(), result.planned), "experiments");
+                if outcome.is_ok() && work > 0 { ControlFlow::Continue(()) } else { ControlFlow::Break(()) }
+            })?;
+        }
+        if work == 0 {
+            state.result.beyond_work += left;
+            state.result.planned -= left;
+        }
         outcome
     }
 
@@ -123,8 +183,7 @@ impl Surveying<'_> {
     fn confirm(
         &self,
         (experiment, report): (Experiment, Report),
-        confirmed: &mut Vec<Option<Identity>>,
-        progress: &mut Progress,
+        State { confirmed, progress, .. }: &mut State<'_>,
     ) -> Result<Option<(Experiment, Report)>, Problem> {
         if !experiment.is_provisional || confirmed.contains(&Identity::of_report(&report)) {
             return Ok(Some((experiment, report)));

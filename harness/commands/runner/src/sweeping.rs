@@ -117,7 +117,13 @@ pub fn follow<T>(
             Step::Done => return Ok(()),
         };
         let has_result = result.is_some();
-        if each(result).is_break() || has_result && is_stopped() {
+        if each(result).is_break() {
+            running.end();
+        } else if is_stopped() && stop::is_out_of_time() {
+            // Such a sweep can pass, so it must not drop a run that has seen harm.
+            running.finish();
+            continue;
+        } else if is_stopped() && has_result {
             running.end();
         }
         if !has_result && is_stopped() {

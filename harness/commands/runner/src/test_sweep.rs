@@ -24,7 +24,7 @@ use crate::output::{self, announce, notice};
 use crate::plain_test::{as_invalid, in_rust, is_invalid};
 use crate::progress::SweepProgress;
 use crate::seeds::seeds;
-use crate::surveying::{Extent, Surveying};
+use crate::surveying::{Extent, Surveying, accept_cut};
 use crate::sweeping::{Sweeping, Until};
 
 /// A test shows this many findings that leave its verdict alone.
@@ -171,6 +171,7 @@ impl TestSweep<'_> {
             is_cut.store(tally.runs > 0 && is_over(), Ordering::Relaxed);
             if is_cut.load(Ordering::Relaxed) { ControlFlow::Break(()) } else { ControlFlow::Continue(()) }
         };
+        let mut surveyed = None;
         if let Some(extent) = Extent::beside_storms(scenario, &case, sweep.seeds.end - sweep.seeds.start)
             .filter(|_| variable("STORMGLASS_SEED") == Ok(None))
         {
@@ -180,17 +181,17 @@ impl TestSweep<'_> {
                 tally.add(report, &scenario.expect);
                 is_cut.store(is_over(), Ordering::Relaxed);
             };
-            let surveyed = surveying.run(&mut each).map_err(wrong)?;
-            tally.skipped = surveyed.map_or(0, |it| (it.planned - it.experiments.len()) as u64);
+            surveyed = surveying.run(&mut each).map_err(wrong)?;
+            tally.skipped = surveyed.as_ref().map_or(0, |it| (it.planned - it.experiments.len()) as u64);
         }
         let (until, experiments) = (Until { found: true, violated: true, checked_after }, tally.runs);
         if !is_cut.load(Ordering::Relaxed) {
             Sweeping::new(scenario, &case, sweep, until).run(&mut tally, &mut show).map_err(wrong)?;
         }
-        let left = count - (tally.runs - experiments);
-        if is_cut.load(Ordering::Relaxed) && left > 0 && tally.violated == 0 {
-            notice(&format!("note: {}: {TIME} has left out {left} of {count} seeds", scenario.name));
-            tally.skipped += left;
+        if is_cut.load(Ordering::Relaxed) && tally.violated == 0 {
+            tally.skipped += count - (tally.runs - experiments);
+            let left_out = accept_cut(scenario, &mut tally, surveyed.as_mut()).filter(|_| tally.skipped > 0);
+            left_out.into_iter().for_each(|text| notice(&format!("note: {}: {text}", scenario.name)));
         }
         advise(scenario, &case.remarks());
         Ok(tally)

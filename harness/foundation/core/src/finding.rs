@@ -117,6 +117,7 @@ signs! {
         WeakFault "weak-fault",
         TestCode "test-code",
         EarlierRelease "earlier-release",
+        OutOfTime "out-of-time",
     ]
     Idle: [
         SilentRestart "silent-restart",

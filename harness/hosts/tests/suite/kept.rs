@@ -49,3 +49,12 @@ fn long_a_slow_restart_is_not_taken_for_a_fix() {
         assert_eq!(passes, expected, "{switches:?}\n{report}");
     }
 }
+
+#[test]
+fn a_limit_of_time_ends_a_test() {
+    let mut test = Command::new(env::current_exe().unwrap());
+    test.args(["--exact", "kept::example", "--ignored"]);
+    let output = test.env("STORMGLASS_TIME", "1ms").env("STORMGLASS_SEEDS", "1000").output().unwrap();
+    let text = String::from_utf8([output.stdout, output.stderr].concat()).unwrap();
+    assert!(text.contains("the limit of time has left out 999 seeds"), "{text}");
+}

@@ -186,6 +186,51 @@ fn nor_is_one_in_a_leaked_box() {
 }
 
 #[test]
+fn nor_is_one_at_the_end_of_a_large_box_that_a_function_has_leaked() {
+    fn counters(count: usize) -> &'static [AtomicU64] {
+        Vec::from_iter((0..count).map(|_| AtomicU64::new(0))).leak()
+    }
+    for counts in [200, 10_000, 100_000].map(counters) {
+        let last = move || Ok(counts[counts.len() - 1].fetch_add(1, SeqCst));
+        fails(asking(with_answer(last)), &["UNDECIDED", "has leaked"]);
+    }
+    let lists = vec![counters(1)];
+    fails(asking(with_answer(move || Ok(lists[0][0].fetch_add(1, SeqCst)))), &["UNDECIDED", "has leaked"]);
+}
+
+#[test]
+fn nor_is_one_in_the_list_of_an_arc() {
+    let counts = Arc::new(Mutex::new(vec![0; 3]));
+    let own = counts.clone();
+    let sim = with_answer(move || Ok(std::mem::replace(&mut own.lock().unwrap()[2], 1)));
+    fails(asking(sim), &["UNDECIDED", "a value that it shares"]);
+    assert_eq!(counts.lock().unwrap()[2], 0);
+}
+
+#[test]
+fn old_pointers_among_the_captures_are_not_shared_state() {
+    let settings = Arc::new((None::<String>, "name".to_owned(), None::<Vec<u8>>));
+    let mut sim = with_answer(|| Ok(0));
+    for host in 0..24 {
+        print!("host {host}");
+        let mut own = [8, 100, 2_000, 200_000].map(|len| vec![0_u8; len + 16 * host]);
+        let (freed, output) = (format!("{host:40}"), Vec::from_iter(0..host * 5));
+        let mut spare =
+            Vec::from_iter(own.iter().map(|it| it.as_ptr()).chain([freed.as_ptr(), output.as_ptr().cast()]));
+        let gaps = (spare.clone(), [const { None::<String> }; 12], settings.clone());
+        spare.clear();
+        drop(freed);
+        sim.host(&format!("other-{host}"), async move || {
+            println!("{gaps:?} {spare:?}");
+            own.iter_mut().for_each(|it| (it.fill(1), it.extend([2; 300])).1);
+            drop(Vec::from_iter((0..100).map(|len| vec![3_u8; len * 8])));
+            std::future::pending().await
+        });
+    }
+    asking(sim).run();
+}
+
+#[test]
 fn a_temporary_file_keeps_the_data_of_a_host_but_does_not_reach_the_test() {
     let file = tempfile::NamedTempFile::new().unwrap();
     let [own, other] = [(); 2].map(|()| file.path().to_owned());

@@ -17,7 +17,7 @@ use crate::service::set;
 use crate::{openapi, variables};
 
 const KEY: &str = "x-stormglass";
-const KEYS: [&str; 16] = [
+const KEYS: [&str; 17] = [
     "test",
     "openapi",
     "entries",
@@ -34,8 +34,9 @@ const KEYS: [&str; 16] = [
     "outage",
     "patience",
     "tries",
+    "work",
 ];
-const NUMBERS: [&str; 4] = ["port", "tries", "failed-requests", "lost-writes"];
+const NUMBERS: [&str; 5] = ["port", "tries", "work", "failed-requests", "lost-writes"];
 const SERVICES: [&str; 2] = ["to", "service"];
 
 /// A port that a service publishes.

@@ -3,6 +3,7 @@
 //! Such a process first repeats the set-up of its test, and then says that its closure begins. From then on, its tasks race, and
 //! it must not change memory that only looks shared. For a story, the machine also tells which tasks run.
 
+mod blocks;
 pub(crate) mod races;
 pub(crate) mod set_up;
 mod sharing;
@@ -12,7 +13,9 @@ use std::sync::Arc;
 
 use stormglass_core::time::Time;
 
+pub use blocks::used_len;
 pub use sharing::{LooksShared, Place};
+pub use stormglass_tracer::visit::own_variables;
 pub use stormglass_tracer::{RustCode, handle_signal};
 pub use tasks::{TaskEvent, TaskStep};
 
@@ -54,6 +57,8 @@ pub(crate) struct Closure {
     running: Option<(Id, u64)>,
     pub(crate) races: Option<races::Races>,
     shared: Vec<sharing::Watched>,
+    /// How often that was compared.
+    comparisons: u32,
     tasks: tasks::Watch,
 }
 

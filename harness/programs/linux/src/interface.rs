@@ -298,6 +298,8 @@ pub enum Notice {
     Send(Ipv4Addr, Packet),
     /// A process of this job has written these bytes. They need not be whole lines.
     Output(Job, Stream, Vec<u8>),
+    /// The program with this name has done this much further work. The unit is about one system call.
+    Worked(String, u64),
     /// The first process of this job has ended. Its children may still run.
     Exited(Job, Exit),
     /// Another process, with this name, has aborted or has died of a [fault](Exit::is_fault).

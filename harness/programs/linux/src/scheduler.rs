@@ -9,6 +9,7 @@ pub(crate) mod endless_turns;
 pub(crate) mod jitter;
 mod polling;
 pub(crate) mod preemption;
+pub(crate) mod work;
 
 use stormglass_core::time::Duration;
 use stormglass_tracer::{Round, Spin, Stop, TICK_NANOS};
@@ -158,6 +159,7 @@ impl Scheduler {
                 let thread = os.tasks.thread_mut(id);
                 (thread.state, thread.polling.ticks) = (State::Calling(Pending::new(number, arguments)), 0);
                 (thread.polling.waiting, thread.polling.suspected) = (None, 0);
+                work::count_call(os, id);
             }
             Ok(Stop::Fault(fault)) => signals::raise_fault(os, id, fault),
             Ok(Stop::Yield) if let Some(address) = os.tasks.thread(id).real.busy_wait() => {

@@ -158,6 +158,7 @@ pub(crate) struct Program {
     /// The files whose code it has mapped since its start.
     pub(crate) libraries: Vec<(Ino, Loaded)>,
     pub(crate) counted: crate::coverage::Counted,
+    pub(crate) work: crate::scheduler::work::Work,
 }
 
 impl Program {

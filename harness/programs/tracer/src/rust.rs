@@ -192,18 +192,6 @@ impl RustCode {
         })
     }
 
-    /// Whether a function calls `Box::leak` itself.
-    #[must_use]
-    pub fn leaks(&self, function: &RustFunction) -> bool {
-        let callee = |it: &(u64, Use)| {
-            if let Use::Call(Some(callee)) = it.1 { self.symbols.function_at(callee) } else { None }
-        };
-        self.uses(function)
-            .iter()
-            .filter_map(callee)
-            .any(|name| crate_of(name) == Some("alloc") && name.contains("5boxed") && name.contains("4leak"))
-    }
-
     /// `FILE:LINE` for each of these addresses, if the test has debug information.
     #[must_use]
     pub fn lines(&self, addresses: &[u64]) -> Vec<Option<String>> {

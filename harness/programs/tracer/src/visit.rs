@@ -27,9 +27,10 @@ use std::ops::Range;
 
 pub use crate::prepare_visits;
 pub(crate) use heap::use_heap_of_core;
-pub use heap::{Shareable, share_heap};
+pub use heap::{Shareable, Sharing, share_heap};
 pub(crate) use hosting::Hosting;
-pub use start::{before_main, obstacle, run_main};
+pub use regions::own_variables;
+pub use start::{before_main, before_tests, obstacle, run_main};
 pub use visitor::spawn;
 pub(crate) use visitor::{Carrier, copy, leave_unless};
 

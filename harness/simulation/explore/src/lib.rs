@@ -70,7 +70,7 @@ pub use run::walk;
 pub use run::walk::Walk;
 pub use run::watchdog;
 pub use stormglass_subject::{AnySystem, SystemUnderTest, linearizable_kv};
-pub use stormglass_subject::{boot_progress, log_lines};
+pub use stormglass_subject::{boot_progress, costs, log_lines};
 
 pub use sweep::running::{Running, Step};
 pub use sweep::script_tests::start_tests;

@@ -1,5 +1,7 @@
 //! What a survey has found out about a stack of services. Reports only format it.
 
+use std::ops::Range;
+
 use serde::{Deserialize, Serialize};
 use stormglass_core::random::Seed;
 use stormglass_core::time::{Duration, Time};
@@ -23,6 +25,12 @@ pub struct Resilience {
     pub suite: Option<String>,
     /// The names of all experiments, in order.
     pub names: Vec<String>,
+    /// Their indexes in the order in which they run.
+    pub order: Vec<usize>,
+    /// The part of that order which ends when it has done so much work, and how many tries that has left out.
+    pub spare: Range<usize>,
+    pub most_work: u64,
+    pub beyond_work: usize,
     /// Sentences about what was guessed, and about what could not be measured.
     pub guesses: Vec<String>,
     pub gaps: Vec<String>,
@@ -68,6 +76,8 @@ pub struct Experiment {
     /// What has happened only under its fault, and is worth a sentence.
     pub figures: Vec<String>,
     pub story: Vec<(Time, String)>,
+    /// What its runs have cost, in a unit of about one system call.
+    pub work: u64,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -156,6 +166,13 @@ pub enum TestResult {
 }
 
 impl Resilience {
+    /// Whether all cells have run.
+    #[must_use]
+    pub fn has_all_cells(&self) -> bool {
+        let is_needed = |it: &&Experiment| self.names[..self.until_last_cell].contains(&it.name);
+        self.experiments.iter().filter(is_needed).count() == self.until_last_cell
+    }
+
     /// Whether a cell has shown that the stack does not recover from a short outage of a service which calls no other one.
     #[must_use]
     pub fn fails_at_the_back(&self) -> bool {

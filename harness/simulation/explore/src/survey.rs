@@ -1,6 +1,7 @@
 //! Runs the experiments of a [`Survey`], and makes each of them a seed like any other.
 
 use std::collections::BTreeSet;
+use std::ops::Range;
 use std::sync::Arc;
 
 use stormglass_core::random::Seed;
@@ -30,6 +31,12 @@ pub fn has_survey(case: &Case) -> bool {
 #[must_use]
 pub fn is_experiment(seed: Seed) -> bool {
     index_of(seed).is_some()
+}
+
+/// The seeds of the experiments with these indexes.
+#[must_use]
+pub fn seeds_of(indexes: Range<usize>) -> Range<u64> {
+    seed_of(indexes.start).0..seed_of(indexes.end).0
 }
 
 /// Begins the runs without faults. Their one result is the report before the first experiment.

@@ -36,6 +36,8 @@ mod serving;
 #[doc(hidden)]
 pub mod boot_progress;
 #[doc(hidden)]
+pub mod costs;
+#[doc(hidden)]
 pub mod incidents;
 #[doc(hidden)]
 pub mod log_lines;

@@ -69,7 +69,7 @@ pub(crate) struct Run {
     experiments: Vec<String>,
     #[command(flatten)]
     jobs: Jobs,
-    /// End after this time, such as 90s or 10m, and say what was left out. A run that is cut short is undecided
+    /// Begin no further run after this time, such as 90s or 10m, and say what was left out. The result is undecided unless all that the project names was tested
     #[arg(long = "for", value_name = "TIME", value_parser = time, conflicts_with_all = ["kept", "tests"], help_heading = "Execution options")]
     time: Option<Duration>,
     #[command(flatten)]
@@ -158,7 +158,9 @@ impl Run {
                 )?
             }
         };
-        let stopped = stoppable.requested();
+        let has_enough = |it: &SweepResult| it.scenario.expect.is_ok() && it.is_expected();
+        let stopped = stoppable.requested()
+            && !(stop::is_out_of_time() && results.len() == scenarios && results.iter().all(has_enough));
         side_failures.extend(correct_version::failures(app, &results)?);
         side_failures.extend(if self.all_conditions { unreached(&results) } else { Vec::new() });
 
@@ -168,7 +170,11 @@ impl Run {
         }
         let report = SweepReport { stopped: stopped.then_some(scenarios), ..report };
         report.print(&side_failures, &results[printed..], out)?;
-        notes.extend(results.iter().filter(|_| stop::is_out_of_time()).filter_map(SweepResult::left_out));
+        // Otherwise its findings have the sentence.
+        let interrupted = results.iter().filter(|it| it.tally.skipped > 0);
+        notes.extend(
+            interrupted.filter_map(|it| Some(format!("{}: {}", it.scenario.name, it.left_out.as_ref()?))),
+        );
         self.print_notes(&notes, out)?;
         if !self.is_tour() {
             results.iter().for_each(SweepResult::print_remarks);

@@ -10,6 +10,9 @@ use stormglass_plan::scenario::Scenario;
 
 use crate::fleet::canary::Canary;
 
+/// Each task starts the stack, and runs it without faults. That costs about as much as ten tries.
+const TRIES_OF_TASK: u64 = 32;
+
 /// A sweep over the seeds of one or more scenarios.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case", deny_unknown_fields)]
@@ -28,6 +31,9 @@ pub struct PlannedSweep {
     pub request: SweepRequest,
     /// How many seeds a task has.
     pub task_seeds: u64,
+    /// The seeds of the tries of a stack. Their tasks follow those of its storms.
+    #[serde(default, skip_serializing_if = "Range::is_empty")]
+    pub tries: Range<u64>,
     /// The planted bug that every worker must find first; `None` if the system has none that this scenario finds soon.
     pub canary: Option<Canary>,
 }
@@ -98,7 +104,8 @@ impl Manifest {
 
 impl PlannedSweep {
     pub(crate) const fn seed_count(&self) -> u64 {
-        self.request.seeds.end - self.request.seeds.start
+        (self.request.seeds.end - self.request.seeds.start)
+            .saturating_add(self.tries.end.saturating_sub(self.tries.start))
     }
 
     /// Where the first task would begin if it were whole. Tasks that are whole groups of seeds begin where groups do.
@@ -108,11 +115,20 @@ impl PlannedSweep {
     }
 
     fn task_count(&self) -> u64 {
+        self.tasks_of_storms()
+            .saturating_add(self.tries.end.saturating_sub(self.tries.start).div_ceil(TRIES_OF_TASK))
+    }
+
+    fn tasks_of_storms(&self) -> u64 {
         (self.request.seeds.end - self.origin()).div_ceil(self.task_seeds.max(1))
     }
 
     /// The seeds of a task, counted from the first task of this sweep.
     fn seeds_of(&self, task: u64) -> Range<u64> {
+        if let Some(task) = task.checked_sub(self.tasks_of_storms()) {
+            let start = self.tries.start + task * TRIES_OF_TASK;
+            return start..(start + TRIES_OF_TASK).min(self.tries.end);
+        }
         let (seeds, size) = (&self.request.seeds, self.task_seeds.max(1));
         let start = self.origin() + task * size;
         start.max(seeds.start)..start.saturating_add(size).min(seeds.end)
@@ -163,6 +179,7 @@ pub(crate) mod tests {
                 seeds,
             },
             task_seeds: 10,
+            tries: 0..0,
             canary: None,
         };
         Manifest {
@@ -191,6 +208,14 @@ pub(crate) mod tests {
         (planned.request.scenario.system, planned.request.seeds) = ("programs".to_owned(), 21..100);
         planned.task_seeds = 32;
         assert_eq!(Vec::from_iter(manifest.tasks().map(|task| task.seeds)), [21..48, 48..80, 80..100]);
+    }
+
+    #[test]
+    fn the_tries_of_a_stack_follow_its_storms() {
+        let mut manifest = manifest();
+        manifest.sweeps[0].tries = 100..170;
+        let tasks = Vec::from_iter(manifest.tasks().filter(|it| it.sweep == 0).map(|it| it.seeds));
+        assert_eq!(tasks, [5..15, 15..25, 25..30, 100..132, 132..164, 164..170]);
     }
 
     /// A changed scenario, other seeds and another number of scenarios are named.

@@ -8,7 +8,9 @@ use std::path::Path;
 use std::thread;
 use std::time::{Duration, Instant};
 
+use stormglass_explore::survey::has_survey;
 use stormglass_explore::{Case, Registry, Subject, Sweep};
+use stormglass_runner::surveying::seeds_of_tries;
 
 use crate::fleet::canary::Canary;
 use crate::fleet::manifest::{Manifest, PlannedSweep, SweepRequest};
@@ -110,7 +112,10 @@ fn plan(
     }
     let usual = || seeds_in(TASK_SECONDS, &case, &request.seeds).next_multiple_of(request.group());
     let task_seeds = task_seeds.unwrap_or_else(usual);
-    Ok(PlannedSweep { request, task_seeds, canary: None })
+    let has_tries = has_survey(&case) && request.seeds.end - request.seeds.start >= scenario.seeds;
+    let tries = has_tries.then(|| seeds_of_tries(&case)).transpose();
+    let tries = tries.map_err(|problem| FleetError::new(format!("{}: {problem}", scenario.name)))?;
+    Ok(PlannedSweep { request, task_seeds, tries: tries.unwrap_or_default(), canary: None })
 }
 
 /// The system and the prepared scenario of a request.

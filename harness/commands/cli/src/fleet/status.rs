@@ -63,7 +63,7 @@ impl Status {
             let request = &planned.request;
             let mut sweep = SweepStatus {
                 scenario: request.scenario.name.clone(),
-                seeds: request.seeds.end - request.seeds.start,
+                seeds: planned.seed_count(),
                 ..SweepStatus::default()
             };
             for range in folder.finished(index)? {

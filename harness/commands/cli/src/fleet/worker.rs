@@ -13,6 +13,7 @@ use stormglass_core::random::Seed;
 use stormglass_explore::{Registry, Report, Searching, Sweep, is_try};
 use stormglass_plan::scenario::Scenario;
 use stormglass_report::{Summary, Tally};
+use stormglass_runner::surveying::{Extent, Surveying};
 use stormglass_runner::sweeping::{Observer, Sweeping, Until};
 
 use crate::fleet::folder::RangeOutcome;
@@ -83,8 +84,17 @@ fn run(
     };
     let (case, mut tally) =
         (case.searching(Seed(planned.request.seeds.start), Searching::Never), Tally::default());
-    let sweeping = Sweeping::new(scenario, &case, Sweep { seeds, jobs: cores() }, Until::FOUND);
-    let swept = Sweeping { diagnoses: true, ..sweeping }.run(&mut tally, &mut range);
+    let swept = if planned.tries.contains(&seeds.start) {
+        let (name, extent) = (&scenario.name, Extent::Seeds(seeds));
+        let mut each = |_: &_, report| {
+            let other = range.admit(report);
+            range.tries.extend(other);
+        };
+        Surveying { name, case: &case, extent, jobs: cores(), stop: None }.run(&mut each).map(drop)
+    } else {
+        let sweeping = Sweeping::new(scenario, &case, Sweep { seeds, jobs: cores() }, Until::FOUND);
+        Sweeping { diagnoses: true, ..sweeping }.run(&mut tally, &mut range)
+    };
     swept.map_err(|problem| FleetError::new(format!("{}: {problem}", scenario.name)))?;
     // Summaries are merged by their smallest seeds, so each must have its failures in that order.
     range.tries.sort_by_key(|report| report.seed);

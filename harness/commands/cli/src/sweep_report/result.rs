@@ -11,7 +11,7 @@ use stormglass_report::{Outcome, Tally};
 
 use crate::exit::ExitStatus;
 use crate::minimizing::MinimizedRun;
-use crate::output::{advise, count};
+use crate::output::advise;
 
 /// A scenario with the results of its seeds.
 pub(crate) struct SweepResult {
@@ -27,6 +27,8 @@ pub(crate) struct SweepResult {
     pub(crate) resilience: Option<Resilience>,
     /// What the runs have shown that is no verdict.
     pub(crate) remarks: Vec<String>,
+    /// A sentence about the runs that a limit of time has prevented.
+    pub(crate) left_out: Option<String>,
     /// The case that still has the boots of the sweep.
     pub(crate) case: Option<Case>,
     /// The failure that was minimized while the sweep paused.
@@ -44,20 +46,19 @@ pub(super) struct FirstFailure<'r> {
 impl SweepResult {
     /// The result before the first seed.
     pub(crate) fn new(scenario: Scenario, called: String, file: Option<String>) -> SweepResult {
-        let (written_name, tally, resilience, remarks, case, early) = Default::default();
-        SweepResult { scenario, written_name, called, file, tally, resilience, remarks, case, early }
-    }
-
-    /// A sentence about the runs that a limit of time has prevented, if there are any.
-    pub(crate) fn left_out(&self) -> Option<String> {
-        let left = self.tally.skipped as usize;
-        let experiments = self.resilience.as_ref().map_or(0, |it| it.planned - it.experiments.len());
-        let parts = [(experiments, "experiment"), (left.saturating_sub(experiments), "seed")];
-        let parts =
-            Vec::from_iter(parts.into_iter().filter(|it| it.0 > 0).map(|(number, noun)| count(number, noun)));
-        (left > 0 && self.tally.found.is_none()).then(|| {
-            format!("{}: the limit of time has left out {}", self.scenario.name, parts.join(" and "))
-        })
+        let (written_name, tally, resilience, remarks, left_out, case, early) = Default::default();
+        SweepResult {
+            scenario,
+            written_name,
+            called,
+            file,
+            tally,
+            resilience,
+            remarks,
+            left_out,
+            case,
+            early,
+        }
     }
 
     /// Its resilience report. `replay` is the command for one of its runs, without `--seed`.

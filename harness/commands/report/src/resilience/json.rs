@@ -24,7 +24,7 @@ impl Surveyed<'_> {
             "calls": Value::from_iter(calls),
             "tests": Value::from_iter(tests),
             "tries": tries.len(),
-            "tries-left-out": resilience.left_out,
+            "tries-left-out": resilience.left_out + resilience.beyond_work,
             "failed-tries": Value::from_iter(tries.iter().filter(|it| !it.verdict.is_ok()).map(|it| self.experiment(it))),
             "not-run": resilience.planned - resilience.experiments.len(),
             "warnings": Value::from_iter(self.figures().into_iter().map(|(text, it)| json!({ "text": text, "seed": it.seed.0 }))),

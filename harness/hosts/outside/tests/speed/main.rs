@@ -2,6 +2,8 @@
 
 use std::time::Duration;
 
+stormglass::hosts::fast_calls!();
+
 mod real {
     use tokio::net;
     include!("echo.rs");

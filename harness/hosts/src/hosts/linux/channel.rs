@@ -23,13 +23,10 @@ pub(in crate::hosts) fn ask_now(words: &[&str]) -> String {
 /// From now on, the process has its own random numbers and clocks. Its temporary files are as durable as if they had been there for long.
 /// Returns a number that the seed has drawn for its host.
 pub(in crate::hosts) fn end_set_up(captures: u64, has_races: bool, is_host: bool) -> u64 {
-    let answer = ask_now(&[
-        BEGIN,
-        &std::process::id().to_string(),
-        &captures.to_string(),
-        &has_races.to_string(),
-        &is_host.to_string(),
-    ]);
+    // An old pointer among the captures may lead to any block that is in use now, so these must never change.
+    let words = [&std::process::id() as &dyn ToString, &captures, &has_races, &is_host];
+    let [process, captures, has_races, is_host] = words.map(|it| &*it.to_string().leak());
+    let answer = ask_now(&[BEGIN, process, captures, has_races, is_host]);
     let (key, has_created) = answer.split_once(' ').expect("the answer has two words");
     if has_created == "true" {
         sync();

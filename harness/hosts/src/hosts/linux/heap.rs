@@ -4,6 +4,8 @@ use std::fs::File;
 use std::ops::Range;
 use std::os::unix::fs::FileExt;
 
+use stormglass_programs::closures::{own_variables, used_len};
+
 const WORD: u64 = 8;
 /// Something with more owners than this is taken for other data.
 const MOST_OWNERS: u64 = 1 << 16;
@@ -11,8 +13,6 @@ const MOST_OWNERS: u64 = 1 << 16;
 const MOST_BYTES: u64 = 512;
 /// A channel has its head and its tail in lines of the cache, and the numbers of its senders and receivers in its last line.
 const LINE: u64 = 128;
-/// The C library writes into the beginning of a block up to this size when it is freed.
-const SMALL: u64 = 1_032;
 
 /// The memory of this process, in which a wrong address is only an error.
 pub(super) struct Heap(pub(super) File);
@@ -29,27 +29,50 @@ pub(super) struct Counted {
     pub(super) value: Range<u64>,
 }
 
-/// A small block, with the offset of its pointer among the captures.
+/// A block that is in use.
 pub(super) struct Boxed {
-    pub(super) offset: u64,
+    pub(super) path: (u64, Option<u64>),
+    pub(super) address: u64,
     pub(super) len: u64,
-    address: u64,
     beginning: [Option<u64>; 2],
 }
 
 impl Heap {
-    /// The small blocks to which these captures point.
+    /// The blocks to which these captures point, and those to which these blocks do. Another allocator than that of the C library shows none.
     pub(super) fn boxes(&self, captures: Range<u64>) -> Vec<Boxed> {
-        let boxed = |(offset, address): (u64, u64)| {
-            let len = self.size(address).filter(|&it| it <= SMALL && address.is_multiple_of(2 * WORD))?;
-            Some(Boxed { offset, len, address, beginning: self.beginning(address) })
+        let boxed = |path, address| {
+            Some(Boxed { path, address, len: self.used_len(address)?, beginning: self.beginning(address) })
         };
-        self.words(captures).filter_map(boxed).collect()
+        let (mut all, sample) = (Vec::new(), std::hint::black_box(vec![0_u8; 1_000]));
+        let is_usual = self.used_len(sample.as_ptr() as u64).is_some_and(|it| (1_000..=1_016).contains(&it));
+        for outer in
+            self.words(captures).filter(|_| is_usual).filter_map(|(first, it)| boxed((first, None), it))
+        {
+            let inner = self.words(outer.address..outer.address + outer.len.min(MOST_BYTES));
+            let inner = inner.filter_map(|(second, it)| boxed((outer.path.0, Some(second)), it));
+            // A library may keep a cache there, as rustls does in its configuration.
+            let is_counted = |it: &Boxed| self.owners(it.address, false).is_some();
+            all.extend(inner.filter(|it| !is_counted(&outer) || !is_counted(it)));
+            all.push(outer);
+        }
+        all
     }
 
     /// Whether it has been neither freed nor counted down.
     pub(super) fn is_untouched(&self, block: &Boxed) -> bool {
-        self.beginning(block.address) == block.beginning
+        self.used_len(block.address).is_some() && self.beginning(block.address) == block.beginning
+    }
+
+    /// Whether a static points to it, as to the buffer of the standard output.
+    pub(super) fn is_global(&self, block: &Boxed) -> bool {
+        let variables = own_variables();
+        let mut bytes = vec![0; (variables.end - variables.start) as usize];
+        self.0.read_exact_at(&mut bytes, variables.start).is_ok()
+            && bytes.as_chunks().0.contains(&block.address.to_ne_bytes())
+    }
+
+    fn used_len(&self, block: u64) -> Option<u64> {
+        used_len(&|address| self.word(address), block)
     }
 
     fn beginning(&self, block: u64) -> [Option<u64>; 2] {

@@ -5,7 +5,7 @@ use std::fs::File;
 
 use stormglass_programs::closures::{LooksShared, Place, RustCode};
 
-use super::heap::Heap;
+use super::heap::{Boxed, Heap};
 use crate::hosts::test::{Body, Origin};
 
 const CLOSURE: &str = "::{closure#";
@@ -19,8 +19,8 @@ pub(super) fn of(
     let processes = Vec::from_iter(
         bodies.iter().flat_map(|(names, body)| names.iter().map(|name| (name.clone(), body.origin))),
     );
-    let (statics, leaks) = code.map(|code| statics(&processes, checks, code)).unwrap_or_default();
-    let mut all = captured(bodies, leaks);
+    let mut all = captured(bodies);
+    let statics = code.map(|code| statics(&processes, checks, code)).unwrap_or_default();
     for (name, shared) in statics {
         all.entry(name).or_default().push(shared);
     }
@@ -28,21 +28,28 @@ pub(super) fn of(
 }
 
 /// The `Arc`s and channels that a closure has captured, and that have further owners outside of it. This process never runs the closures, so it can
-/// drop them one by one and watch the counts. If the test `leaks` a box, any block that outlasts its closure counts too. Otherwise that may be an old pointer in a gap.
-fn captured(bodies: Vec<(Vec<String>, Body)>, leaks: bool) -> BTreeMap<String, Vec<LooksShared>> {
+/// drop them one by one and watch the counts. Any other block that outlasts its closure is a leaked box, or belongs to such a value.
+fn captured(bodies: Vec<(Vec<String>, Body)>) -> BTreeMap<String, Vec<LooksShared>> {
     let Ok(heap) = File::open("/proc/self/mem").map(Heap) else { return BTreeMap::new() };
     let (mut all, found) =
         (BTreeMap::new(), Vec::from_iter(bodies.iter().map(|(_, body)| heap.counted(body.captures()))));
-    for ((names, body), mut own) in bodies.into_iter().zip(found) {
+    let boxes = Vec::from_iter(bodies.iter().map(|(_, body)| heap.boxes(body.captures())));
+    for (((names, body), mut own), mut boxes) in bodies.into_iter().zip(found).zip(boxes) {
         let before = Vec::from_iter(own.iter().map(|it| heap.owners(it.counts, it.is_channel)));
-        let mut boxes = if leaks { heap.boxes(body.captures()) } else { Vec::new() };
         drop(body);
-        boxes.retain(|it| heap.is_untouched(it));
+        let untouched = Vec::from_iter(boxes.iter().map(|it| heap.is_untouched(it)));
         let mut before = before.into_iter();
         own.retain(|it| {
             let (before, after) = (before.next().flatten(), heap.owners(it.counts, it.is_channel));
             after < before && (before != Some(it.owners) || after.is_some() || names.len() > 1)
         });
+        // The last owner of a shared value has freed its content too.
+        let captured = Vec::from_iter(boxes.iter().filter(|it| it.path.1.is_none()).map(|it| it.address));
+        let is_content = |block: &Boxed| {
+            own.iter().any(|it| it.path == (block.path.0, None)) && !captured.contains(&block.address)
+        };
+        let mut untouched = untouched.into_iter();
+        boxes.retain(|it| (untouched.next() == Some(true) || is_content(it)) && !heap.is_global(it));
         let shared = own.iter().map(|it| {
             let name = if it.is_channel { "a channel" } else { "the value in an `Arc` or `Rc`" };
             let name = format!("{name} that it shares with the test or with another closure");
@@ -53,8 +60,8 @@ fn captured(bodies: Vec<(Vec<String>, Body)>, leaks: bool) -> BTreeMap<String, V
             }
         });
         let shared = shared.chain(boxes.iter().map(|it| LooksShared {
-            name: "the value in a box that the test has leaked".to_owned(),
-            place: Place::Captured((it.offset, None), 0),
+            name: "a box that the test has leaked, or the content of a value that it shares".to_owned(),
+            place: Place::Block(it.path),
             len: it.len,
         }));
         all.extend(names.into_iter().map(|process| (process, shared.clone().collect())));
@@ -63,26 +70,21 @@ fn captured(bodies: Vec<(Vec<String>, Body)>, leaks: bool) -> BTreeMap<String, V
 }
 
 /// For each process, the statics that the body of the test or another closure names itself. Those that only other functions name are the usual
-/// globals of a program. Also returns whether the body leaks a box.
-fn statics(
-    processes: &[(String, Origin)],
-    checks: &[Origin],
-    code: &RustCode,
-) -> (Vec<(String, LooksShared)>, bool) {
+/// globals of a program.
+fn statics(processes: &[(String, Origin)], checks: &[Origin], code: &RustCode) -> Vec<(String, LooksShared)> {
     let path_of = |origin: &Origin| {
         let marker = code.name_at((origin.marker as usize as u64).wrapping_sub(code.own_bias()))?;
         Some(marker.split_once("::of::<")?.1.strip_suffix('>')?.to_owned())
     };
     let own_paths = Vec::from_iter(processes.iter().map(|(_, origin)| path_of(origin)));
     let paths = Vec::from_iter(own_paths.iter().cloned().chain(checks.iter().map(path_of)).flatten());
-    let (mut all, mut leaks) = (Vec::new(), false);
+    let mut all = Vec::new();
     for function in code.functions() {
         let name = &function.name;
         let is_body = paths.iter().any(|path| path.contains(&format!("{name}{CLOSURE}")));
         if !is_body && !paths.iter().any(|path| is_part(name, path)) {
             continue;
         }
-        leaks |= is_body && code.leaks(function);
         let has_part = Vec::from_iter(
             own_paths.iter().map(|it| !is_body && it.as_ref().is_none_or(|path| is_part(name, path))),
         );
@@ -106,7 +108,7 @@ fn statics(
             all.extend(others.map(|((process, _), _)| (process.clone(), shared.clone())));
         }
     }
-    (all, leaks)
+    all
 }
 
 /// Whether a function is written inside the closure with this path, or inside one that it wraps.

@@ -7,6 +7,7 @@ use stormglass_plan::scenario::Scenario;
 use stormglass_plan::workload::Workload;
 use stormglass_programs::Requirement;
 use stormglass_programs::closures::{PANICKED, TEST_PROGRAM, TestCode, packages_in, subject_of_test};
+use stormglass_programs::visit::{Sharing, obstacle};
 use stormglass_runner::test_sweep::advise;
 use stormglass_sim::{Registry, testing};
 use toml::{Table, Value};
@@ -59,7 +60,9 @@ pub(in crate::hosts) fn supervise(
     let monitors = checks.monitors.into_iter().map(|(check, _)| check).collect();
     let started = start_again(earlier_runs, closures.checksum_of_servers());
     let bodies = closures.into_bodies();
+    let sharing = Sharing::begin();
     let code = own_code::of(bodies.iter().map(|(_, body)| body.origin));
+    drop(sharing);
     if code.is_none() {
         advise(
             &scenario,
@@ -68,6 +71,11 @@ pub(in crate::hosts) fn supervise(
     }
     let shared = sharing::of(bodies, &checks.origins, code.as_deref());
     let code = TestCode { code, shared, monitors, judges: checks.judges, ..started };
+    assert!(
+        obstacle().is_some() || thread::current().name() != Some("main"),
+        "`fast_calls!` needs a `#[test]` that has a thread of its own"
+    );
+    let _sharing = Sharing::begin();
     testing::check(&Registry::new().with(subject_of_test(&scenario.name, code)), &scenario);
 
     let is_debugging = ["STORMGLASS_ARGS", "STORMGLASS_SEED"].iter().any(|name| env::var_os(name).is_some());

@@ -65,6 +65,7 @@ pub(crate) fn load(
                 loader,
                 libraries: Vec::new(),
                 counted: Default::default(),
+                work: Default::default(),
             };
             if is_secure {
                 mark_secure(real.memory(), program.auxiliary)?;

@@ -13,12 +13,14 @@ mod design;
 mod map;
 mod needs;
 pub(crate) mod observed;
+mod order;
 mod outages;
 mod plans;
 mod recipes;
 pub(crate) mod story;
 mod tries;
 
+use std::cell::Cell;
 use std::mem::take;
 use std::sync::{Arc, Mutex, OnceLock, PoisonError};
 
@@ -125,11 +127,6 @@ impl StackSurvey {
         let report = lab.run(plan, shared, look);
         (report, slot.lock().unwrap_or_else(PoisonError::into_inner).take())
     }
-
-    fn run(&self, lab: &dyn Lab, design: &Design, setting: Setting) -> Run {
-        let (report, observed) = self.observe(lab, &setting.plan(&design.calm), setting.shared(&design.calm));
-        Run { setting, report, observed }
-    }
 }
 
 impl Survey for StackSurvey {
@@ -144,13 +141,20 @@ impl Survey for StackSurvey {
     fn conduct(&self, lab: &dyn Lab, index: usize) -> Option<Conducted> {
         let design = self.experiments(lab)?;
         let setting = design.settings.get(index)?.clone();
+        let work = Cell::new(0);
+        let run = |setting: Setting| {
+            let shared = setting.shared(&design.calm);
+            let (report, observed) = self.observe(lab, &setting.plan(&design.calm), shared);
+            let own = observed.iter().flat_map(|it| &it.state.work).filter(|(at, _)| *at >= shared);
+            work.update(|earlier| earlier + own.map(|(_, work)| work).sum::<u64>());
+            Run { setting, report, observed }
+        };
         let first = match design.calm_runs.iter().find(|(own, ..)| *own == index) {
             Some((_, report, observed)) => {
                 Run { setting, report: report.clone(), observed: observed.clone() }
             }
-            None => self.run(lab, design, setting),
+            None => run(setting),
         };
-        let run = |setting| self.run(lab, design, setting);
         let (counted, figure) = confirm(&first, &run);
         // Only a run with more time can measure a recovery that is late.
         let patient =
@@ -174,9 +178,20 @@ impl Survey for StackSurvey {
         for (_, result) in tests.iter_mut().filter(|_| is_cleared) {
             *result = TestResult::Suspect.min(*result);
         }
-        let (seed, title) = (report.seed, setting.title.clone());
-        let experiment =
-            Experiment { seed, name, kind, title, verdict, is_provisional, measured, tests, figures, story };
+        let (seed, title, work) = (report.seed, setting.title.clone(), work.get());
+        let experiment = Experiment {
+            seed,
+            name,
+            kind,
+            title,
+            verdict,
+            is_provisional,
+            measured,
+            tests,
+            figures,
+            story,
+            work,
+        };
         Some(Conducted { plan: setting.plan(&design.calm), report, experiment })
     }
 }

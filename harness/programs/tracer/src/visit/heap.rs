@@ -3,7 +3,7 @@
 use std::alloc::{GlobalAlloc, Layout};
 use std::cell::Cell;
 use std::sync::atomic::Ordering::Relaxed;
-use std::sync::atomic::{AtomicU8, AtomicU64};
+use std::sync::atomic::{AtomicBool, AtomicU8, AtomicU64};
 use std::sync::{Mutex, MutexGuard, OnceLock, PoisonError};
 
 use dlmalloc::Dlmalloc;
@@ -23,12 +23,15 @@ const HEAPS: usize = 65;
 static ARENA: OnceLock<Option<Region>> = OnceLock::new();
 /// Its address, or 0.
 static START: AtomicU64 = AtomicU64::new(0);
+/// Whether only the threads with [`IS_CHOSEN`] get it.
+static IS_RESERVED: AtomicBool = AtomicBool::new(false);
 static USED: Mutex<u64> = Mutex::new(0);
 static OWNERS: [AtomicU8; (LEN / GRANULE) as usize] = [const { AtomicU8::new(0) }; _];
 static ALL: [Heap; HEAPS] = [const { Heap(Mutex::new(Dlmalloc::new_with_allocator(Granules))) }; _];
 
 thread_local! {
     static OWN: Cell<u8> = const { Cell::new(0) };
+    static IS_CHOSEN: Cell<bool> = const { Cell::new(false) };
 }
 
 /// Two heaps never share a line of the cache.
@@ -45,6 +48,38 @@ pub struct Shareable<A>(pub A);
 /// From now on, new blocks of a [`Shareable`] allocator are shared memory. Call it before anything is built that runs of programs use.
 pub fn share_heap() {
     arena();
+}
+
+/// While it exists, what this thread builds is in the shared heap, also in an executable of tests.
+#[derive(Debug)]
+pub struct Sharing(bool);
+
+impl Sharing {
+    /// Begins that.
+    #[must_use]
+    pub fn begin() -> Sharing {
+        share_heap();
+        Sharing(IS_CHOSEN.replace(true))
+    }
+}
+
+impl Drop for Sharing {
+    fn drop(&mut self) {
+        IS_CHOSEN.set(self.0);
+    }
+}
+
+pub(super) fn choose_this_thread() {
+    IS_CHOSEN.set(true);
+}
+
+pub(super) fn reserve_for_simulations() {
+    IS_RESERVED.store(true, Relaxed);
+}
+
+#[inline]
+fn is_shared() -> bool {
+    START.load(Relaxed) != 0 && (!IS_RESERVED.load(Relaxed) || IS_CHOSEN.get())
 }
 
 /// `None` if the supervisor cannot visit.
@@ -76,7 +111,7 @@ fn owner(block: *mut u8) -> Option<u8> {
 /// Null if the block must come from the other allocator.
 #[inline]
 fn allocate(layout: Layout) -> *mut u8 {
-    if START.load(Relaxed) == 0 || layout.size() > LARGEST {
+    if !is_shared() || layout.size() > LARGEST {
         return std::ptr::null_mut();
     }
     // SAFETY: a layout has a valid size and alignment.
@@ -121,7 +156,7 @@ unsafe impl<A: GlobalAlloc> GlobalAlloc for Shareable<A> {
         // SAFETY: the caller keeps the same contract, so the new layout is valid, and both blocks have the smaller size.
         unsafe {
             let grown = match owner(block) {
-                None if START.load(Relaxed) == 0 || size > LARGEST => {
+                None if !is_shared() || size > LARGEST => {
                     return self.0.realloc(block, layout, size);
                 }
                 // Only its own thread can give a heap more memory.

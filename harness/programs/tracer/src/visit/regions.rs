@@ -89,6 +89,12 @@ impl Object {
     }
 }
 
+/// The addresses of the statics of this executable that can change.
+#[must_use]
+pub fn own_variables() -> Range<u64> {
+    objects().first().map(Object::variables).unwrap_or_default()
+}
+
 fn new_file(len: u64) -> Option<File> {
     memory_file(c"stormglass-supervisor").ok().filter(|file| file.set_len(len).is_ok())
 }

@@ -9,7 +9,7 @@ use std::sync::OnceLock;
 use nix::sys::resource::{RLIM_INFINITY, Resource, getrlimit, setrlimit};
 
 use super::ZONE;
-use super::regions::{Region, objects};
+use super::regions::{Region, objects, own_variables};
 use crate::arch;
 
 /// If it is set, all calls use ptrace.
@@ -40,15 +40,25 @@ pub(super) fn variables() -> Option<&'static Region> {
 #[macro_export]
 macro_rules! prepare_visits {
     () => {
+        $crate::prepare_visits!($crate::visit::before_main);
+    };
+    ($function:path) => {
         #[used]
         #[unsafe(link_section = ".init_array")]
-        static PREPARE_VISITS: extern "C" fn() = $crate::visit::before_main;
+        static PREPARE_VISITS: extern "C" fn() = $function;
     };
 }
 
 #[doc(hidden)]
 pub extern "C" fn before_main() {
     VARIABLES.get_or_init(prepare);
+}
+
+/// The same for an executable of tests. Only the threads of simulations get the shared heap, and those that [ask for it](super::Sharing).
+#[doc(hidden)]
+pub fn before_tests() {
+    super::heap::reserve_for_simulations();
+    before_main();
 }
 
 /// Runs the `main` of a command so that it can visit programs. The command needs [`prepare_visits`] and a [`Shareable`](super::Shareable) allocator too.
@@ -79,7 +89,7 @@ fn prepare() -> Result<Region, &'static str> {
         move_environment();
     }
     check_platform()?;
-    let variables = objects().first().ok_or(LAYOUT)?.variables();
+    let variables = own_variables();
     if restarted.is_none() || !ZONE.contains(&(variables.start.saturating_sub(1 << 32))) {
         let is_drawn = !(FIXED_ADDRESS..FIXED_ADDRESS + (1 << 30)).contains(&variables.start)
             && variables.start > 1 << 32;

@@ -57,6 +57,7 @@ pub fn spawn<T: Send + 'static>(
             unsafe { share_stack() };
         }
         _ = sender.send(());
+        super::heap::choose_this_thread();
         work()
     });
     thread.inspect(|_| _ = is_shared.recv())

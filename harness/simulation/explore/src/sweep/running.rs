@@ -40,7 +40,9 @@ pub struct Running<T> {
     wanted: u64,
     /// That of the last result. Its worker waits until it is dropped.
     receipt: Option<Sender<()>>,
+    /// Whether no further run begins, and whether the results of those in progress are dropped.
     is_over: Arc<AtomicBool>,
+    drops_results: bool,
     workers: Vec<JoinHandle<()>>,
 }
 
@@ -76,7 +78,15 @@ impl<T: Send + 'static> Work<T> {
                 .expect("the system can start one thread per core")
         };
         let workers = (0..jobs).map(start).collect();
-        Running { results, early: SortedMap::new(), wanted, receipt: None, is_over, workers }
+        Running {
+            results,
+            early: SortedMap::new(),
+            wanted,
+            receipt: None,
+            is_over,
+            drops_results: false,
+            workers,
+        }
     }
 
     fn take_turns(
@@ -87,7 +97,7 @@ impl<T: Send + 'static> Work<T> {
         is_over: &AtomicBool,
     ) {
         let (mut last, mut has_failed) = (None, false);
-        while !is_over.load(Ordering::Relaxed)
+        while (last.is_none() || !is_over.load(Ordering::Relaxed))
             && let Some(number) = dealer.next(last)
         {
             last = Some(number);
@@ -113,7 +123,7 @@ impl<T> Running<T> {
     /// If no plan can be drawn for the next seed.
     pub fn step(&mut self, within: Duration) -> Result<Step<T>, Problem> {
         loop {
-            if !self.is_over.load(Ordering::Relaxed)
+            if !self.drops_results
                 && let Some(result) = self.early.remove(&self.wanted)
             {
                 self.wanted += 1;
@@ -130,15 +140,25 @@ impl<T> Running<T> {
                     self.workers
                         .drain(..)
                         .for_each(|it| it.join().unwrap_or_else(|panic| resume_unwind(panic)));
-                    return Ok(Step::Done);
+                    // Some earlier runs may never have begun.
+                    match self.early.keys().next().filter(|_| !self.drops_results) {
+                        Some(&number) => self.wanted = number,
+                        None => return Ok(Step::Done),
+                    }
                 }
             }
         }
     }
 
-    /// Begins no further run, and drops the results of those in progress.
-    pub fn end(&self) {
+    /// Begins no further run. The results of those in progress still come.
+    pub fn finish(&self) {
         self.is_over.store(true, Ordering::Relaxed);
+    }
+
+    /// Begins no further run, and drops the results of those in progress.
+    pub fn end(&mut self) {
+        self.finish();
+        self.drops_results = true;
     }
 
     /// Ends it without waiting, because a run cannot be interrupted.

@@ -51,6 +51,8 @@ pub struct Stack {
     pub patience: Option<Duration>,
     /// The largest number of single faults that are tried at the requests between services.
     pub tries: u16,
+    /// The less promising tries end when they have done this many millions of units of work. A unit is about one system call.
+    pub work: u32,
     /// The OpenAPI file from which `requests` were made.
     #[cfg_attr(feature = "scenarios", schemars(skip))]
     #[doc(hidden)]
@@ -138,6 +140,7 @@ impl Default for Stack {
             outage: Duration::from_secs(10),
             patience: None,
             tries: 200,
+            work: 10,
             made_from: None,
             left_out: Vec::new(),
         }

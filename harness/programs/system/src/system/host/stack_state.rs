@@ -19,6 +19,8 @@ pub(crate) struct StackState {
     pub(crate) current: Option<Address>,
     pub(crate) happenings: Vec<Happening>,
     pub(crate) last_lines: SortedMap<Address, String>,
+    /// When the programs have worked, and how much.
+    pub(crate) work: Vec<(Time, u64)>,
     /// When the nodes have synced a file.
     pub(crate) syncs: Vec<(Time, Address)>,
     /// The nodes that wait for something, such as their next health check, and those that have done so since the set-up.

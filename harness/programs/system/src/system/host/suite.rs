@@ -52,6 +52,8 @@ pub(crate) struct Pass {
     pub(crate) printed: PrintedTests,
     /// Whether it has looked up the name of a container that was down.
     pub(crate) has_missed_name: bool,
+    /// Whether it is stopped because its other tests cannot meet the fault.
+    pub(crate) is_enough: bool,
     has_junit: bool,
 }
 

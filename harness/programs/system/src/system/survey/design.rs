@@ -16,7 +16,7 @@ use stormglass_plan::plan::{Network, Plan};
 use super::Notes;
 use super::observed::Observed;
 use super::plans::{Driver, Setting};
-use super::{cells, map, needs, outages, tries};
+use super::{cells, map, needs, order, outages, tries};
 use crate::system::clients::users::check;
 use crate::system::workloads::stack::Figures;
 
@@ -57,30 +57,32 @@ impl Design {
             gaps,
             outage: stack.outage,
             interval: rehearsed.interval,
+            most_work: u64::from(stack.work) * 1_000_000,
             ..Resilience::default()
         };
         let mut design = Design { calm, overview, settings: Vec::new(), calm_runs: Vec::new() };
         let users = rehearsed.has_users().then(|| design.add_calm_users(stack, rehearsed, run)).flatten();
         let suite = rehearsed.suite.as_ref().and_then(|_| design.add_calm_suite(run));
         design.add_cells(users.as_ref(), suite.as_ref(), stack, run);
+        let mut ranks = Vec::new();
         if let Some(Traffic { driver, calm, window }) = &users {
-            design.add_tries(tries::all(calm, *driver, window), stack);
+            ranks.extend(design.add_tries(tries::all(calm, *driver, window), stack));
         }
         if let Some((Traffic { driver, calm, window }, rehearsed)) =
             suite.as_ref().zip(rehearsed.suite.as_ref())
         {
             design.add_first_passes(calm, rehearsed.repeats);
-            design.add_tries(tries::all(calm, *driver, window), stack);
+            ranks.extend(design.add_tries(tries::all(calm, *driver, window), stack));
         }
         if !settings.set_up.commands.is_empty() {
             let (warm_up, title) = (design.calm.timeline.warm_up, "the test commands run without a fault");
             if let Some(calm) =
                 design.add_calm(Setting::calm("commands", title, Driver::Commands, warm_up + COMMANDS), run)
             {
-                design.add_tries(tries::all(&calm, Driver::Commands, &(warm_up..warm_up + COMMANDS)), stack);
+                let tries = tries::all(&calm, Driver::Commands, &(warm_up..warm_up + COMMANDS));
+                ranks.extend(design.add_tries(tries, stack));
             }
         }
-        // These cost most, and so come last.
         let rushes = users.iter().flat_map(|it| outages::rushes(&it.calm, rehearsed.interval, &it.window));
         design.add_tries(rushes.collect(), stack);
         let long = suite
@@ -95,6 +97,7 @@ impl Design {
         design.overview.services = services.iter().map(service).collect();
         design.overview.edges = map::edges(&runs, design.calm.timeline.warm_up);
         design.name_experiments();
+        (design.overview.order, design.overview.spare) = order::of(&design.settings, &ranks);
         design.overview.planned = design.settings.len();
         design.overview.until_last_cell = design.overview.until_last_cell.max(1);
         Some(design)
@@ -219,12 +222,15 @@ impl Design {
         self.overview.names = self.settings.iter().map(|it| it.name.clone()).collect();
     }
 
-    /// The best ones run in the order of their times, so that they share their copies.
-    fn add_tries(&mut self, mut tries: Vec<Setting>, stack: &Stack) {
+    /// Adds the best ones in the order of their times. Returns the index of each with its rank.
+    fn add_tries(&mut self, mut tries: Vec<Setting>, stack: &Stack) -> Vec<(usize, usize)> {
         self.overview.left_out += tries.len().saturating_sub(stack.tries.into());
         tries.truncate((stack.tries as usize).min(9_000_usize.saturating_sub(self.settings.len())));
-        tries.sort_by_key(|setting| setting.fault.as_ref().map(|fault| fault.at));
+        let mut tries = Vec::from_iter(tries.into_iter().enumerate());
+        tries.sort_by_key(|(_, setting)| setting.fault.as_ref().map(|fault| fault.at));
+        let (first, (ranks, tries)): (_, (Vec<_>, Vec<_>)) = (self.settings.len(), tries.into_iter().unzip());
         self.settings.extend(tries);
+        (first..).zip(ranks).collect()
     }
 }
 

@@ -151,6 +151,8 @@ impl<'c> Calls<'c> {
         let is_awaited = is_for_a_request(call, &self.all);
         if self.driver == Driver::Suite {
             (setting.recover.tests_again, setting.recover.tests_after_errors) = (point == 0, true);
+            // A read changes nothing for later tests, unless its result is kept. The first try of its kind shows that.
+            setting.recover.ends_with_its_test = point > 0 && !may_write(call) && is_awaited;
             // Otherwise the next request of the suite would get an honest error, which hides the result of this one.
             setting = if recipe.outlasts_its_call() { setting.held() } else { setting };
             // A queue hands the job of a dead worker out again only after a while, and its effect may then happen twice.

@@ -59,6 +59,9 @@ pub(crate) struct Recover {
     /// Whether the suite must pass afterwards if one of its requests has got an error, which may have left something behind.
     #[serde(skip_serializing_if = "is_default")]
     pub(crate) tests_after_errors: bool,
+    /// Whether the suite is stopped as soon as the test that has met the fault has passed.
+    #[serde(skip_serializing_if = "is_default")]
+    pub(crate) ends_with_its_test: bool,
     /// Whether it repeats a failed run with more time, so that a suite which passes now was late.
     #[serde(skip_serializing_if = "is_default")]
     pub(crate) is_patient: bool,

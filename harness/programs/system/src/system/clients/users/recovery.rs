@@ -245,6 +245,12 @@ impl Recovery {
             Wanted::Held(_) if waited >= self.settings.holds.unwrap_or(patience) && is_steady => {
                 command_suite(Wanted::Running, step.member, cx);
             }
+            Wanted::Running
+                if self.settings.ends_with_its_test && suite::has_got_past(self.calm, state, step.member) =>
+            {
+                state.suite.running().into_iter().for_each(|pass| pass.is_enough = true);
+                command_suite(Wanted::Stopped, step.member, cx);
+            }
             Wanted::Running if waited >= limit || findings.has_violation() => {
                 command_suite(Wanted::Stopped, step.member, cx);
             }

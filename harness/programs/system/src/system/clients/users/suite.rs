@@ -9,6 +9,6 @@ mod traffic;
 
 pub(super) use attempts::Attempts;
 pub(crate) use errors::shape_of;
-pub(crate) use passes::{calls_of, command_suite, errors_of};
+pub(crate) use passes::{calls_of, command_suite, errors_of, has_got_past};
 pub(super) use results::judge_first_passes;
 pub(super) use traffic::{Repeats, delay, has_passed_since, visits};

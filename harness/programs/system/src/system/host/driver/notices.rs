@@ -39,6 +39,11 @@ impl HostDriver {
                 self.has_asked |= packet.has_data() || packet.opener().is_some();
                 send(to, packet, member, cx);
             }
+            Notice::Worked(program, work) => {
+                stormglass_subject::costs::add(&|| format!("`{program}` of `{}`", member.service_of(member.address)), work);
+                let now = cx.elapsed();
+                member.settings.stack.iter().for_each(|_| ClusterState::stack(cx).work.push((now, work)));
+            }
             _ if self.has_failed || self.shell.as_mut().is_some_and(|shell| shell.takes(&notice)) => {}
             Notice::Stack(stack) => self.log.stack = Some(stack),
             Notice::Output(job, stream, bytes) => {

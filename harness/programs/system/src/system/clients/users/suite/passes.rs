@@ -1,5 +1,7 @@
 //! Starts and stops the passes of the suite, and finds their calls.
 
+use stormglass_core::time::Time;
+
 use crate::system::host::calls::Call;
 use crate::system::host::cluster_state::ClusterState;
 use crate::system::host::context::Cx;
@@ -14,6 +16,17 @@ pub(crate) fn command_suite(wanted: Wanted, member: &Member, cx: &mut Cx<'_>) {
     let node = member.layout.nodes_of(group)[0].into();
     cx.commons().woken.retain(|&other| other != node);
     cx.commons().woken.push(node);
+}
+
+/// Whether the test that was running at this time and all earlier ones have passed. That is unknown if tests run in parallel.
+pub(crate) fn has_got_past(time: Time, state: &StackState, member: &Member) -> bool {
+    let Some(pass) = state.suite.passes.last().filter(|it| it.ended.is_none()) else { return false };
+    let (reported, time) =
+        (&pass.printed.reported, state.suite.held.as_ref().map_or(time, |it| it.end.max(time)));
+    let is_after = |calls: &[&Call]| calls[0].ended.is_some_and(|ended| ended <= calls[1].began);
+    reported.last().is_some_and(|&(at, _)| at > time)
+        && reported.iter().all(|&(_, has_failed)| !has_failed)
+        && calls_of(pass, state, member).windows(2).all(is_after)
 }
 
 /// The calls of the suite in a pass that have got an error.
