@@ -16,7 +16,7 @@ use stormglass_plan::scenario::Scenario;
 use stormglass_report::Tally;
 use stormglass_report::totals::Seen;
 
-use crate::output::count;
+use crate::output::{announce, count};
 use crate::progress::{self, Progress};
 use crate::sweeping::follow;
 
@@ -188,6 +188,11 @@ impl Surveying<'_> {
         if !experiment.is_provisional || confirmed.contains(&Identity::of_report(&report)) {
             return Ok(Some((experiment, report)));
         }
+        let (name, check) = (&experiment.name, experiment.verdict.check());
+        announce(&format!(
+            "{}: `{name}` fails `{check}`; a longer wait now shows whether its result is only late",
+            self.name
+        ));
         let mut result = None;
         follow(start_confirming(self.case, &experiment), self.stop, &mut |again| {
             result = result.take().or(again);

@@ -185,26 +185,42 @@ fn nor_is_one_in_a_leaked_box() {
     assert_eq!(count.load(SeqCst), 0);
 }
 
+fn counters(count: usize) -> Vec<AtomicU64> {
+    Vec::from_iter((0..count).map(|_| AtomicU64::new(0)))
+}
+
+#[track_caller]
+fn finds_the_last_of_leaked(count: usize) {
+    let counts = &*counters(count).leak();
+    let last = move || Ok(counts[count - 1].fetch_add(1, SeqCst));
+    fails(asking(with_answer(last)), &["UNDECIDED", "has leaked"]);
+}
+
 #[test]
 fn nor_is_one_at_the_end_of_a_large_box_that_a_function_has_leaked() {
-    fn counters(count: usize) -> &'static [AtomicU64] {
-        Vec::from_iter((0..count).map(|_| AtomicU64::new(0))).leak()
-    }
-    for counts in [200, 10_000, 100_000].map(counters) {
-        let last = move || Ok(counts[counts.len() - 1].fetch_add(1, SeqCst));
-        fails(asking(with_answer(last)), &["UNDECIDED", "has leaked"]);
-    }
-    let lists = vec![counters(1)];
+    finds_the_last_of_leaked(2_000);
+}
+
+#[test]
+fn nor_is_one_in_a_box_with_a_mapping_of_its_own() {
+    finds_the_last_of_leaked(100_000);
+}
+
+#[test]
+fn nor_is_one_in_a_list_of_leaked_boxes() {
+    let lists = Vec::from([&*counters(1).leak()]);
     fails(asking(with_answer(move || Ok(lists[0][0].fetch_add(1, SeqCst)))), &["UNDECIDED", "has leaked"]);
 }
 
 #[test]
 fn nor_is_one_in_the_list_of_an_arc() {
-    let counts = Arc::new(Mutex::new(vec![0; 3]));
+    let counts = Arc::new(counters(3));
     let own = counts.clone();
-    let sim = with_answer(move || Ok(std::mem::replace(&mut own.lock().unwrap()[2], 1)));
-    fails(asking(sim), &["UNDECIDED", "a value that it shares"]);
-    assert_eq!(counts.lock().unwrap()[2], 0);
+    fails(
+        asking(with_answer(move || Ok(own[2].fetch_add(1, SeqCst)))),
+        &["UNDECIDED", "a value that it shares"],
+    );
+    assert_eq!(counts[2].load(SeqCst), 0);
 }
 
 #[test]

@@ -9,7 +9,6 @@ use nix::errno::Errno;
 use crate::arch;
 use crate::breakpoints::Purpose;
 use crate::error::Error;
-use crate::memory::Memory;
 use crate::page::Tracer;
 use crate::thread::{Stop, Thread};
 
@@ -62,15 +61,5 @@ impl Thread {
     #[doc(hidden)]
     pub fn set_gdb_registers(&mut self, bytes: &[u8]) -> Result<(), Errno> {
         arch::from_gdb(bytes, self)
-    }
-}
-
-impl Memory {
-    /// Writes bytes, also where the program could not.
-    #[doc(hidden)]
-    pub fn overwrite(self, address: u64, bytes: &[u8]) -> Result<(), Errno> {
-        let one_by_one =
-            |_| (address..).zip(bytes).try_for_each(|(at, &it)| self.change_byte(at, |byte| *byte = it));
-        self.write(address, bytes).or_else(one_by_one)
     }
 }

@@ -111,6 +111,22 @@ impl Memory {
         Err(Errno::ENAMETOOLONG)
     }
 
+    /// Writes bytes, also where the program could not.
+    #[doc(hidden)]
+    pub fn overwrite(self, address: u64, bytes: &[u8]) -> Result<(), Errno> {
+        let by_words = |_| {
+            // An aligned word lies in one page.
+            (address / 8 * 8..address + bytes.len() as u64).step_by(8).try_for_each(|start| {
+                let mut word = ptrace::read(self.0, start as ptrace::AddressType)?.to_ne_bytes();
+                for (at, byte) in (start..).zip(&mut word) {
+                    *byte = bytes.get(at.wrapping_sub(address) as usize).copied().unwrap_or(*byte);
+                }
+                self.poke(start, u64::from_ne_bytes(word))
+            })
+        };
+        self.write(address, bytes).or_else(by_words)
+    }
+
     /// Replaces at most eight bytes, also in code. Returns the old word, for [`Memory::poke`].
     pub(crate) fn patch(self, address: u64, bytes: &[u8]) -> Result<u64, Errno> {
         let old = ptrace::read(self.0, address as ptrace::AddressType)? as u64;

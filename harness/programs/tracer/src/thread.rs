@@ -123,7 +123,12 @@ impl Thread {
                         self.manage_memory(number as i64, arguments)?;
                         continue;
                     }
-                    stop => return self.restore_lifted().map(|()| stop),
+                    stop => {
+                        if let Stop::Call(number, arguments) = &stop {
+                            self.hosting().note_call(*number, arguments);
+                        }
+                        return self.restore_lifted().map(|()| stop);
+                    }
                 },
                 Status::Trap(trap) => match self.execute_trap(Some(trap), tracer) {
                     Trapped::Yields => return Ok(Stop::Yield),

@@ -20,9 +20,11 @@ pub fn used_len(word: &dyn Fn(u64) -> Option<u64>, block: u64) -> Option<u64> {
     }
     // A header stays behind when its block joins a free one before it.
     let is_joined = header & FOLLOWS_USED == 0 && size_of(block.checked_sub(before)?) != Some(before);
-    // Small free blocks look used. They form lists, whose links are mixed with their own addresses.
+    // Small free blocks look used. They form lists, whose links lead to a block or to its header, and are mixed with their own addresses.
     let link = word(block)? ^ (block / PAGE);
-    let is_listed = link == 0 || link.is_multiple_of(2 * WORD) && size_of(link) == Some(size);
+    let is_listed = link == 0
+        || link.is_multiple_of(2 * WORD)
+            && [link, link.wrapping_add(2 * WORD)].map(size_of).contains(&Some(size));
     (word(block + size - WORD)? & FOLLOWS_USED != 0 && !is_joined && !is_listed).then(|| size - WORD)
 }
 

@@ -4,11 +4,12 @@
 //! of a hard link are one file until a program changes it. The changed name then becomes a file of its own.
 
 use std::collections::BTreeMap;
-use std::ffi::OsStr;
+use std::ffi::{OsStr, OsString};
 use std::fmt;
+use std::fs::Metadata;
 use std::os::unix::ffi::OsStrExt;
 use std::path::{Path, PathBuf};
-use std::sync::Arc;
+use std::sync::{Arc, Mutex, PoisonError};
 
 use super::installed::{Real, number_of};
 use super::{Change, Device, FileSystem, Identity, Inode, Kind};
@@ -64,6 +65,23 @@ impl fmt::Debug for ImageDetails {
 pub(super) struct Image {
     files: Arc<ImageFiles>,
     details: Option<Arc<ImageDetails>>,
+}
+
+/// What is at the real paths of images, which never change. A call would take the supervisor out of the program that it visits.
+static SEEN: Mutex<BTreeMap<OsString, Option<Metadata>>> = Mutex::new(BTreeMap::new());
+/// Programs can look for any number of names that do not exist.
+const MOST_SEEN: usize = 20_000;
+
+/// The file at a real path of an image, if there is one.
+pub(super) fn look_up(path: &Path) -> Option<Metadata> {
+    let mut seen = SEEN.lock().unwrap_or_else(PoisonError::into_inner);
+    if let Some(known) = seen.get(path.as_os_str()) {
+        return known.clone();
+    }
+    if seen.len() >= MOST_SEEN {
+        seen.clear();
+    }
+    seen.entry(path.into()).or_insert(path.symlink_metadata().ok()).clone()
 }
 
 impl Image {

@@ -50,6 +50,14 @@ impl Real {
     pub(super) const fn mounted(path: PathBuf) -> Real {
         Real { path, is_mounted: true, image: None }
     }
+
+    fn look_up(&self) -> Option<std::fs::Metadata> {
+        if self.image.is_some() {
+            return super::image::look_up(&self.path);
+        }
+        looked_up::note(&self.path);
+        self.path.symlink_metadata().ok()
+    }
 }
 
 /// The number of an installed file. It does not depend on which other files exist.
@@ -306,12 +314,7 @@ impl FileSystem {
         let mut existing = candidates
             .filter(|real| !HIDDEN.iter().any(|path| real.path.as_os_str() == *path))
             .filter(|real| !self.config.hidden.contains(&real.path))
-            .inspect(|real| {
-                if real.image.is_none() {
-                    looked_up::note(&real.path);
-                }
-            })
-            .filter_map(|real| Some((real.path.symlink_metadata().ok()?, real)));
+            .filter_map(|real| Some((real.look_up()?, real)));
         let (about, real) = existing.next()?;
         let modified = (!real.is_mounted && about.is_file()).then(|| about.mtime().saturating_mul(SECOND));
         let of_image = real.image.clone().map(|image| (image, real.path.clone()));

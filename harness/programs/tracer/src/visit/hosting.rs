@@ -3,6 +3,7 @@
 use std::cell::{Cell, RefCell};
 use std::collections::BTreeMap;
 use std::fmt;
+use std::ops::Range;
 use std::rc::Rc;
 
 use libc::{MAP_ANONYMOUS, MAP_FIXED, MAP_FIXED_NOREPLACE, MAP_NORESERVE, MAP_PRIVATE, MAP_SHARED};
@@ -15,12 +16,14 @@ use super::visitor::{Carrier, Visitor};
 use super::{ZONE, heap, start};
 use crate::arch::{self, TRAMPOLINE_LEN, TRAMPOLINES, TRAMPOLINES_LEN};
 use crate::error::Error;
+use crate::mappings::Mapping;
+use crate::memory::Memory;
 use crate::page::{PAGE, Tracer};
 use crate::process::Status;
 use crate::thread::Thread;
 
-/// An instruction is rewritten when it has had this share of the stops after which a program is prepared.
-const SHARE: u32 = 64;
+/// Rewriting an instruction costs about as much as this many stops, so it waits for as many.
+const REWRITTEN_AFTER: u32 = 2;
 /// `PKEY_DISABLE_ACCESS`.
 const NO_ACCESS: u64 = 1;
 
@@ -35,6 +38,8 @@ pub(crate) struct Hosting {
     sites: RefCell<BTreeMap<u64, u32>>,
     /// For each trampoline, the address of the instruction that now leads to it, and what that was.
     originals: RefCell<Vec<(u64, Vec<u8>)>>,
+    /// Its code from files that it cannot change, once that is needed.
+    fixed: RefCell<Option<Vec<Range<u64>>>>,
 }
 
 impl Hosting {
@@ -45,6 +50,21 @@ impl Hosting {
     /// Counts a stop at an instruction, and returns how many it has had before.
     fn count(&self, site: u64) -> u32 {
         *self.sites.borrow_mut().entry(site).and_modify(|it| *it = it.saturating_add(1)).or_default()
+    }
+
+    /// The program makes this call. Each one that can bring new code stops it.
+    pub(crate) fn note_call(&self, number: u64, arguments: &[u64; 6]) {
+        let calls = [libc::SYS_mmap, libc::SYS_mprotect, libc::SYS_pkey_mprotect];
+        if calls.contains(&(number as i64)) && arguments[2] as i32 & PROT_EXEC != 0 {
+            self.fixed.take();
+        }
+    }
+
+    /// A program may move or change the code that it has generated.
+    fn is_fixed(&self, site: u64, memory: Memory) -> bool {
+        let is_fixed = |it: &Mapping| it.inode != 0 && !it.is_shared && it.rights == PROT_READ | PROT_EXEC;
+        let read = || memory.mappings().into_iter().filter(is_fixed).map(|it| it.addresses).collect();
+        self.fixed.borrow_mut().get_or_insert_with(read).iter().any(|it| it.contains(&site))
     }
 
     /// Whether this address belongs to what the preparation adds.
@@ -89,7 +109,9 @@ impl Thread {
                 (status == Status::Signal(libc::SIGSEGV)).then(|| (self.registers().instruction_pointer(), 0))
             }
         };
-        if let Some((site, number)) = site.filter(|&(site, _)| self.hosting().count(site) == young / SHARE) {
+        if let Some((site, number)) =
+            site.filter(|&(site, _)| self.hosting().count(site) == young.min(REWRITTEN_AFTER))
+        {
             let code = self.rewrite(site, number, visitor.switch.spare.as_ptr() as u64);
             return Ok(Some(code.filter(|_| status != Status::Call).map_or(status, Status::Trap)));
         }
@@ -193,10 +215,8 @@ impl Thread {
         let changes =
             TRAMPOLINES.iter().find_map(|it| arch::rewritten(site, &code, number, [it + offset, spare]))?;
         let &(address, ref bytes) = changes.last()?;
-        // A program may move or change the code that it has generated.
-        let is_fixed = |it: &crate::Mapping| it.inode != 0 && !it.is_shared && it.rights & PROT_WRITE == 0;
         let is_rewritten = memory.array(address) != Ok([arch::BREAK])
-            && memory.mappings().iter().any(|it| it.addresses.contains(&site) && is_fixed(it))
+            && hosting.is_fixed(site, memory)
             && changes.iter().all(|(at, bytes)| memory.overwrite(*at, bytes).is_ok());
         let original = code[(address - start) as usize..][..bytes.len()].to_vec();
         hosting.originals.borrow_mut().extend(is_rewritten.then_some((address, original)));

@@ -140,7 +140,7 @@ impl Default for Stack {
             outage: Duration::from_secs(10),
             patience: None,
             tries: 200,
-            work: 10,
+            work: 20,
             made_from: None,
             left_out: Vec::new(),
         }

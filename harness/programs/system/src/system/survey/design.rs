@@ -228,9 +228,12 @@ impl Design {
         tries.truncate((stack.tries as usize).min(9_000_usize.saturating_sub(self.settings.len())));
         let mut tries = Vec::from_iter(tries.into_iter().enumerate());
         tries.sort_by_key(|(_, setting)| setting.fault.as_ref().map(|fault| fault.at));
-        let (first, (ranks, tries)): (_, (Vec<_>, Vec<_>)) = (self.settings.len(), tries.into_iter().unzip());
-        self.settings.extend(tries);
-        (first..).zip(ranks).collect()
+        let mut best = Vec::from_iter(
+            (self.settings.len()..).zip(&tries).map(|(index, (rank, it))| (it.turn, *rank, index)),
+        );
+        best.sort_unstable();
+        self.settings.extend(tries.into_iter().map(|(_, setting)| setting));
+        best.into_iter().map(|(.., index)| index).zip(0..).collect()
     }
 }
 

@@ -32,6 +32,8 @@ pub(super) struct Setting {
     pub(super) recover: Recover,
     /// What happens to the suite or the users on their way, and when.
     pub(super) interruptions: Vec<(Time, StackStep)>,
+    /// Tries with a lower number more often find something for their cost.
+    pub(super) turn: u8,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -50,7 +52,17 @@ impl Setting {
     pub(super) fn calm(name: &str, title: &str, driver: Driver, until: Time) -> Setting {
         let (kind, recover) = (ExperimentKind::Calm, Recover { is_calm: true, ..Recover::default() });
         let (name, title) = (format!("calm/{name}"), title.to_owned());
-        Setting { kind, name, title, driver, fault: None, calm: until, recover, interruptions: Vec::new() }
+        Setting {
+            kind,
+            name,
+            title,
+            driver,
+            fault: None,
+            calm: until,
+            recover,
+            interruptions: Vec::new(),
+            turn: 0,
+        }
     }
 
     pub(super) fn new(
@@ -64,7 +76,7 @@ impl Setting {
         let (fault, recover) =
             (Some(PlannedFault::new(SEARCHED, at, at + lasts, inject)), Recover::default());
         let (kind, calm) = (ExperimentKind::Try, at + lasts + Duration::from_millis(1));
-        Setting { kind, name, title, driver, fault, calm, recover, interruptions: Vec::new() }
+        Setting { kind, name, title, driver, fault, calm, recover, interruptions: Vec::new(), turn: 0 }
     }
 
     /// The suite runs again and again from the fault on, and must pass afterwards.

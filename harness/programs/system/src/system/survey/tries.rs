@@ -163,6 +163,15 @@ impl<'c> Calls<'c> {
         // Only one test may count what a repeated request has done, so the limit on tries must not leave out its call.
         let is_repeated = recipe == Recipe::ResetAnswer && call.is_http() && point < POINTS_OF_SUITE[0];
         let point = if is_repeated { 0 } else { point };
+        // Lasting harm mostly begins at a write. A reset costs far less than a crash.
+        setting.turn = match (may_write(call), recipe, point) {
+            (true, Recipe::ResetAnswer | Recipe::ResetRequest, 0) => 0,
+            (true, Recipe::KillCaller, 0) => 1,
+            (true, Recipe::ResetAnswer | Recipe::ResetRequest, _) if point < POINTS_OF_SUITE[0] => 2,
+            (true, _, 0) => 3,
+            (false, _, 0) => 4,
+            _ => 5,
+        };
         ((point, is_awaited, !call.is_write(), recipe, call.began), setting)
     }
 
