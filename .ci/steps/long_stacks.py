@@ -6,6 +6,8 @@ TESTS = [
     "images::stacks::each_mistake_violates_its_check_without_an_assertion",
     "images::stacks::lost_writes_are_counted_and_compared",
     "images::stacks::the_figures_follow_from_the_faults_whatever_the_number_of_jobs",
+    "images::suites::a_fleet_shares_the_tries",
+    "images::suites::the_bound_on_work_leaves_out_only_later_tries",
     "images::verdicts::objectives_are_judged_in_each_mode",
     "images::verdicts::the_printed_entry_hides_no_bug_with_another_service_or_status",
 ]

@@ -251,3 +251,54 @@ fn a_suite_that_hangs_is_named() {
         run(&folder, "run outages.yaml --test tests", 2).contains("the suite `tests` has not ended after")
     );
 }
+
+#[test]
+#[ignore = "runs many real processes: just servers-test"]
+fn a_later_try_at_a_read_ends_with_its_test() {
+    let folder = stacks();
+    let tests = |name: &str| {
+        let text =
+            run(&folder, &format!("run reads.yaml --experiment api/store/get-stock/{name} --format json"), 0);
+        let report: Value = serde_json::from_str(text.lines().next().unwrap()).unwrap();
+        report["resilience"]["tests"].as_array().unwrap().len()
+    };
+    // The second try is at the sixth of the twenty calls.
+    assert_eq!([tests("reset"), tests("reset-2")], [20, 6]);
+    write(&folder, ".env", "BUG=hides");
+    let failed = run(&folder, "run reads.yaml --experiment api/store/get-stock/reset-2 --no-shrink", 1);
+    assert!(failed.contains("`reads 6` fails"), "{failed}");
+}
+
+#[test]
+#[ignore = "runs many real processes: just servers-test"]
+fn the_bound_on_work_leaves_out_only_later_tries() {
+    let folder = stacks();
+    let [all, bounded] =
+        [20, 0].map(|work| report(&folder, &format!("broker.yaml --set stack.work={work}"), 1));
+    let count = |report: &Value, key: &str| report["resilience"][key].as_u64().unwrap();
+    assert!(count(&all, "tries-left-out") == 0 && count(&bounded, "tries-left-out") > 0, "{bounded}");
+    assert_eq!(count(&bounded, "tries") + count(&bounded, "tries-left-out"), count(&all, "tries"));
+    assert_eq!(
+        bounded["resilience"]["cells"].to_string().replace("work=0", "work=20"),
+        all["resilience"]["cells"].to_string()
+    );
+}
+
+#[test]
+#[ignore = "runs many real processes: just servers-test"]
+fn a_fleet_shares_the_tries() {
+    let folder = stacks();
+    write(&folder, ".env", "BUG=hides");
+    write(
+        &folder,
+        "one.toml",
+        "name = 'one'\nabout = 'It has no storms.'\nextends = 'reads.yaml'\nseeds = 1\n[stack]",
+    );
+    let commands = run(&folder, "fleet run one.toml --out night --on command", 0);
+    assert_eq!(commands.matches(" fleet work ").count(), 2, "{commands}");
+    run(&folder, "fleet work night 1", 0);
+    let status = run(&folder, "fleet status night", 0);
+    assert!(status.contains("suite-results"), "{status}");
+    run(&folder, "fleet work night 0", 0);
+    assert!(run(&folder, "fleet report night --no-shrink", 1).contains("between `api` and `store`"));
+}

@@ -120,6 +120,11 @@ impl Pass {
         self.exit == Some(Exit::Status(0)) && self.results.failed().next().is_none() && !self.prints_failure()
     }
 
+    /// Whether it was stopped after the tests that matter, and none has failed.
+    pub(crate) fn has_passed_enough(&self) -> bool {
+        self.is_enough && self.exit.is_none() && self.first_failure().is_none()
+    }
+
     /// Without a JUnit file: whether its output reports a failure, or that no test has run. A pipe such as `| tee` hides the status of a runner.
     fn prints_failure(&self) -> bool {
         let is_summary = self.output.iter().rev().take(SUMMARY_LINES).any(|it| sums_up_a_failure(it));

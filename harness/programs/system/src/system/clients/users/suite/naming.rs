@@ -47,7 +47,7 @@ pub(super) fn note_tests(pass: &Pass, failure: TestResult, step: &Step<'_>, find
     for test in pass.results.tests.iter().filter(|_| is_listed) {
         findings.note_test(&test.name, if test.failure.is_some() { failure } else { TestResult::Passed });
     }
-    if !is_listed || !pass.has_passed() && pass.first_failure().is_none() {
+    if !is_listed || !pass.has_passed() && !pass.has_passed_enough() && pass.first_failure().is_none() {
         findings.note_test(name_of_suite(step), failure);
     }
 }

@@ -24,9 +24,7 @@ pub(in super::super) fn judge_first_passes(
     findings: &mut Findings,
 ) {
     for (index, pass) in state.suite.passes.iter().enumerate() {
-        if pass.is_enough && pass.exit.is_none() && pass.first_failure().is_none() {
-            findings.judged(check::RESULTS, 1);
-        } else if pass.has_passed() {
+        if pass.has_passed() || pass.has_passed_enough() {
             note_tests(pass, TestResult::Passed, step, findings);
             findings.judged(check::RESULTS, 1);
             if settings.is_patient && state.suite.hold_of(pass).is_some() {
