@@ -11,7 +11,7 @@ sub test {
     print "1..20\n";
     for my $test (1..20) {
         my $is_ok = (call('api', 'GET /stock'))[1] eq 'stock';
-        pause 0.2;
+        pause(0.2);
         print $is_ok ? '' : 'not ', "ok $test - reads $test\n";
         $has_failed ||= !$is_ok;
     }

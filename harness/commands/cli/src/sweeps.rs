@@ -149,7 +149,8 @@ impl Runner<'_> {
                     let has_more = so_far.experiments.len() < so_far.planned || has_storms;
                     if has_cells && has_more && !has_shown_cells && so_far.has_all_cells() {
                         has_shown_cells = true;
-                        result.resilience = Some(so_far.clone());
+                        result.resilience =
+                            Some(Resilience { planned: so_far.experiments.len(), ..so_far.clone() });
                         self.cells.inspect(|announce| announce(&result));
                     }
                 };

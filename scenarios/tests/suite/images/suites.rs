@@ -273,8 +273,9 @@ fn a_later_try_at_a_read_ends_with_its_test() {
 #[ignore = "runs many real processes: just servers-test"]
 fn the_bound_on_work_leaves_out_only_later_tries() {
     let folder = stacks();
-    let [all, bounded] =
-        [20, 0].map(|work| report(&folder, &format!("broker.yaml --set stack.work={work}"), 1));
+    // The bug of this stack needs one of them.
+    let [all, bounded] = [(20, 1), (0, 0)]
+        .map(|(work, code)| report(&folder, &format!("broker.yaml --set stack.work={work}"), code));
     let count = |report: &Value, key: &str| report["resilience"][key].as_u64().unwrap();
     assert!(count(&all, "tries-left-out") == 0 && count(&bounded, "tries-left-out") > 0, "{bounded}");
     assert_eq!(count(&bounded, "tries") + count(&bounded, "tries-left-out"), count(&all, "tries"));
