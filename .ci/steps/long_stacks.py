@@ -1,6 +1,6 @@
-"""The tests of stacks that run many whole reports. They have a nightly step of their own."""
+"""The tests of stacks that run many whole reports. They have nightly steps of their own."""
 
-TESTS = [
+REPORTS = [
     "images::stacks::a_kept_failure_of_a_suite_fails_until_it_is_fixed",
     "images::stacks::a_suite_finds_a_wrong_result_and_is_not_accused_of_honest_errors",
     "images::stacks::each_mistake_violates_its_check_without_an_assertion",
@@ -11,4 +11,16 @@ TESTS = [
     "images::verdicts::objectives_are_judged_in_each_mode",
     "images::verdicts::the_printed_entry_hides_no_bug_with_another_service_or_status",
 ]
-SKIPPED = " ".join(f"--skip {name}" for name in TESTS)
+INPUTS = [
+    "images::evidence::the_reported_inputs_do_not_pass",
+    "images::outside::the_guide_to_compose_works",
+    "images::stacks::the_printed_entry_accepts_one_failure_in_a_compose_file",
+    "images::suites::a_late_result_is_a_figure",
+    "images::verdicts::a_good_status_does_not_hide_damaged_data",
+]
+SKIPPED = " ".join(f"--skip {name}" for name in REPORTS + INPUTS)
+
+
+def command(tests: list[str]) -> str:
+    run = f"cargo test -q --workspace --test suite -- --ignored {' '.join(tests)}"
+    return f'.ci/tools servers; STORMGLASS_TOOLS="$PWD/target/tools" {run}'

@@ -206,7 +206,7 @@ fn each_cause_is_one_failure_that_an_entry_accepts_alone() {
         edit(&folder, "two-bugs.yaml", "services:", &format!("{}\nservices:", entry.expect(text)));
     };
     edit(&folder, "two-bugs.yaml", "services:", "x-stormglass:\n  known:\nservices:");
-    accept(&text);
+    accept(&run(&folder, "run two-bugs.yaml --test tests --experiment mail", 1));
     // That entry is for a failure that needs a power loss, so it does not hide the same one after a reset.
     let text = run(&folder, line, 1);
     assert!(text.contains("--experiment api/mail/put/reset"), "{text}");
