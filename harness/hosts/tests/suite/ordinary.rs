@@ -232,7 +232,7 @@ fn old_pointers_among_the_captures_are_not_shared_state() {
         let mut own = [8, 100, 2_000, 200_000].map(|len| vec![0_u8; len + 16 * host]);
         let (freed, output) = (format!("{host:40}"), Vec::from_iter(0..host * 5));
         let mut spare =
-            Vec::from_iter(own.iter().map(|it| it.as_ptr()).chain([freed.as_ptr(), output.as_ptr().cast()]));
+            Vec::from_iter(own.iter().map(Vec::as_ptr).chain([freed.as_ptr(), output.as_ptr().cast()]));
         let gaps = (spare.clone(), [const { None::<String> }; 12], settings.clone());
         spare.clear();
         drop(freed);
