@@ -1,6 +1,6 @@
 //! Lets the simulation of a test visit its hosts.
 
-/// Makes the system calls of busy hosts about twice as fast. Results stay the same.
+/// Makes the system calls of busy hosts cheaper, if Stormglass is compiled with optimisation. Results stay the same.
 ///
 /// Write it once, outside of any function, in a file of tests. It is not the default, because it concerns all tests of that executable:
 ///

@@ -157,6 +157,19 @@ fn a_static_that_the_test_reads_is_not_shared() {
 }
 
 #[test]
+fn nor_is_a_static_list_that_changes_only_once() {
+    static SEEN: Mutex<Vec<u64>> = Mutex::new(Vec::new());
+    let mut sim = with_answer(|| Ok(1));
+    sim.script(async |_| {
+        let ticket = ticket("server").await?;
+        SEEN.lock().unwrap().push(ticket);
+        Ok(())
+    });
+    fails(sim, &["UNDECIDED", "the static `SEEN`"]);
+    assert!(SEEN.lock().unwrap().is_empty());
+}
+
+#[test]
 fn a_counter_in_an_arc_is_not_shared() {
     let count = Arc::new(AtomicU64::new(0));
     let own = count.clone();
@@ -221,6 +234,23 @@ fn nor_is_one_in_the_list_of_an_arc() {
         &["UNDECIDED", "a value that it shares"],
     );
     assert_eq!(counts[2].load(SeqCst), 0);
+}
+
+#[test]
+fn a_clone_does_not_change_what_it_shares() {
+    let shared = |text: &str| {
+        let bytes = bytes::Bytes::from(text.to_owned());
+        (bytes.clone(), bytes)
+    };
+    let ((direct, _first), (inner, _second)) = (shared("one"), shared("two"));
+    let settings = Arc::new((inner, Arc::new(0_u64)));
+    let (own, leaked) = (settings.clone(), &*Box::leak(Box::new((Arc::new(0_u64), 0_u64))));
+    let mut clones = Vec::new();
+    asking(with_answer(move || {
+        clones.push((direct.clone(), own.0.clone(), own.1.clone(), leaked.0.clone()));
+        Ok(leaked.1)
+    }))
+    .run();
 }
 
 #[test]

@@ -188,7 +188,18 @@ impl RustCode {
                 Use::Call(callee) => Some(callee.and_then(|it| self.symbols.function_at(it))),
                 _ => None,
             });
-            Some((used, callee.flatten().is_some_and(|name| LAZY.iter().any(|it| name.contains(it)))))
+            // Optimised code calls the standard library through a table. It changes any other large static with an atomic instruction.
+            let is_changed = |it: &[(u64, Use)]| {
+                matches!(*it, [(one, Use::Atomic), (other, Use::Data(at))] if one == other && used.addresses.contains(&at))
+            };
+            let is_lazy = match callee {
+                Some(Some(name)) => LAZY.iter().any(|it| name.contains(it)),
+                Some(None) if self.is_optimised => {
+                    used.addresses.end - used.addresses.start > 8 && !uses.windows(2).any(is_changed)
+                }
+                _ => false,
+            };
+            Some((used, is_lazy))
         })
     }
 

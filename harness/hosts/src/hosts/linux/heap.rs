@@ -34,14 +34,15 @@ pub(super) struct Boxed {
     pub(super) path: (u64, Option<u64>),
     pub(super) address: u64,
     pub(super) len: u64,
-    beginning: [Option<u64>; 2],
+    beginning: [u64; 8],
 }
 
 impl Heap {
     /// The blocks to which these captures point, and those to which these blocks do. Another allocator than that of the C library shows none.
     pub(super) fn boxes(&self, captures: Range<u64>) -> Vec<Boxed> {
         let boxed = |path, address| {
-            Some(Boxed { path, address, len: self.used_len(address)?, beginning: self.beginning(address) })
+            let len = self.used_len(address)?;
+            Some(Boxed { path, address, len, beginning: self.beginning(address, len) })
         };
         let (mut all, sample) = (Vec::new(), std::hint::black_box(vec![0_u8; 1_000]));
         let is_usual = self.used_len(sample.as_ptr() as u64).is_some_and(|it| (1_000..=1_016).contains(&it));
@@ -50,17 +51,22 @@ impl Heap {
         {
             let inner = self.words(outer.address..outer.address + outer.len.min(MOST_BYTES));
             let inner = inner.filter_map(|(second, it)| boxed((outer.path.0, Some(second)), it));
-            // A library may keep a cache there, as rustls does in its configuration.
-            let is_counted = |it: &Boxed| self.owners(it.address, false).is_some();
-            all.extend(inner.filter(|it| !is_counted(&outer) || !is_counted(it)));
+            all.extend(inner.filter(|it| !self.may_count_owners(it)));
             all.push(outer);
         }
         all
     }
 
+    /// A clone changes such a block: that of an `Arc`, or a small handle of a buffer, as in `Bytes`.
+    fn may_count_owners(&self, block: &Boxed) -> bool {
+        let is_handle =
+            block.len <= 3 * WORD && block.beginning.iter().any(|&it| self.used_len(it).is_some());
+        is_handle || self.owners(block.address, false).is_some()
+    }
+
     /// Whether it has been neither freed nor counted down.
     pub(super) fn is_untouched(&self, block: &Boxed) -> bool {
-        self.used_len(block.address).is_some() && self.beginning(block.address) == block.beginning
+        self.used_len(block.address).is_some() && self.beginning(block.address, block.len) == block.beginning
     }
 
     /// Whether a static points to it, as to the buffer of the standard output.
@@ -75,8 +81,10 @@ impl Heap {
         used_len(&|address| self.word(address), block)
     }
 
-    fn beginning(&self, block: u64) -> [Option<u64>; 2] {
-        [self.word(block), self.word(block + WORD)]
+    /// Words beyond the block count as zero.
+    fn beginning(&self, block: u64, len: u64) -> [u64; 8] {
+        let word = |offset: u64| self.word(block + offset).filter(|_| offset < len).unwrap_or(0);
+        std::array::from_fn(|index| word(index as u64 * WORD))
     }
 
     /// Those to which these captures point, also from a list or a box.

@@ -9,6 +9,7 @@ use super::heap::{Boxed, Heap};
 use crate::hosts::test::{Body, Origin};
 
 const CLOSURE: &str = "::{closure#";
+const START_OF_TEST: &str = "::{closure#0} as core::ops::function::FnOnce<()>>::call_once";
 
 /// That memory for the name of each process. `checks` are the monitors and judges.
 pub(super) fn of(
@@ -80,20 +81,28 @@ fn statics(processes: &[(String, Origin)], checks: &[Origin], code: &RustCode) -
     let paths = Vec::from_iter(own_paths.iter().cloned().chain(checks.iter().map(path_of)).flatten());
     let mut all = Vec::new();
     for function in code.functions() {
-        let name = &function.name;
+        // The compiler may have moved the body into the function that starts the test, and a closure into those that have its type.
+        let start = function.name.strip_prefix('<').and_then(|it| it.strip_suffix(START_OF_TEST));
+        let name = start.filter(|_| code.is_optimised()).unwrap_or(&function.name);
+        let has = |path: &String| is_part(name, path) || code.is_optimised() && name.contains(path);
         let is_body = paths.iter().any(|path| path.contains(&format!("{name}{CLOSURE}")));
-        if !is_body && !paths.iter().any(|path| is_part(name, path)) {
+        if !is_body && !paths.iter().any(has) {
             continue;
         }
-        let has_part = Vec::from_iter(
-            own_paths.iter().map(|it| !is_body && it.as_ref().is_none_or(|path| is_part(name, path))),
-        );
-        // `tracing` keeps its own state beside each of its calls.
-        for (used, is_lazy) in code.statics_of(function).filter(|(it, _)| !it.name.contains("__CALLSITE")) {
+        let has_part = Vec::from_iter(own_paths.iter().map(|it| !is_body && it.as_ref().is_none_or(has)));
+        // `tracing` keeps its own state beside each of its calls. Inlined functions bring their own globals, which lie in other modules.
+        let counts = |name: &str| {
+            let parent = &name[..name.rfind("::").map_or(0, |at| at + 2)];
+            !name.contains("__CALLSITE")
+                && (!code.is_optimised() || paths.iter().any(|it| it.contains(parent)))
+        };
+        let uses = Vec::from_iter(code.statics_of(function).filter(|(it, _)| counts(&it.name)));
+        for (used, _) in &uses {
+            let is_lazy = uses.iter().any(|(other, is_lazy)| *is_lazy && other.addresses == used.addresses);
             let is_declared_outside = used
                 .name
                 .rsplit_once("::")
-                .is_some_and(|(parent, _)| name.starts_with(&format!("{parent}{CLOSURE}")));
+                .is_some_and(|(parent, _)| name.contains(&format!("{parent}{CLOSURE}")));
             let is_common = is_declared_outside && has_part.iter().filter(|&&it| it).count() > 1;
             let place = if is_lazy { Place::LazyStatic } else { Place::Static }(used.addresses.start);
             let shared = LooksShared {
