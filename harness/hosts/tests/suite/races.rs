@@ -109,7 +109,7 @@ async fn locked_update(counts: Arc<(Mutex<u64>, AtomicU64)>) {
 
 #[test]
 fn tasks_do_not_start_in_the_order_of_their_spawns() {
-    fails(with_clients(1, order_of_tasks), &["VIOLATED", "task 2 of `order_of_tasks`", "Some(1)"]);
+    fails(with_clients(1, order_of_tasks), &["VIOLATED", "of `order_of_tasks` runs", "Some(1)"]);
 }
 
 #[test]
