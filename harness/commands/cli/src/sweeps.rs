@@ -213,7 +213,8 @@ impl Runner<'_> {
             result.tally.skipped = count.saturating_sub(result.tally.runs);
             progress.add(&result.tally);
             if stop::is_out_of_time() {
-                result.left_out = accept_cut(&loaded.scenario, &mut result.tally, result.resilience.as_mut());
+                result.left_out =
+                    accept_cut(&loaded.scenario, &mut result.tally, result.resilience.as_mut(), !is_selected);
             }
             // Its boots are needed only for a failure, and those of many scenarios would take too much memory.
             if result.is_expected() || results.iter().any(|it: &SweepResult| it.case.is_some()) {

@@ -64,6 +64,7 @@ pub fn accept_cut(
     scenario: &Scenario,
     tally: &mut Tally,
     resilience: Option<&mut Resilience>,
+    may_pass: bool,
 ) -> Option<String> {
     let experiments = resilience.as_ref().map_or(0, |it| it.planned - it.experiments.len());
     let parts = [(experiments, "experiment"), ((tally.skipped as usize).saturating_sub(experiments), "seed")];
@@ -73,7 +74,8 @@ pub fn accept_cut(
     if tally.skipped == 0 || tally.found.is_some() {
         return None;
     }
-    if tally.runs > 0 && scenario.expect.is_ok() && resilience.as_ref().is_none_or(|it| it.has_all_cells()) {
+    let has_cells = resilience.as_ref().is_none_or(|it| it.until_last_cell > 1 && it.has_all_cells());
+    if may_pass && tally.runs > 0 && scenario.expect.is_ok() && has_cells {
         tally.totals.add_note(Sign::OutOfTime.note("", &text), Seen::default());
         tally.skipped = 0;
         resilience.into_iter().for_each(|it| it.planned = it.experiments.len());

@@ -190,7 +190,8 @@ impl TestSweep<'_> {
         }
         if is_cut.load(Ordering::Relaxed) && tally.violated == 0 {
             tally.skipped += count - (tally.runs - experiments);
-            let left_out = accept_cut(scenario, &mut tally, surveyed.as_mut()).filter(|_| tally.skipped > 0);
+            // The seed in progress was dropped, and may have failed.
+            let left_out = accept_cut(scenario, &mut tally, surveyed.as_mut(), false);
             left_out.into_iter().for_each(|text| notice(&format!("note: {}: {text}", scenario.name)));
         }
         advise(scenario, &case.remarks());
